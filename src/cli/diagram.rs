@@ -25,13 +25,18 @@ use crate::workflow::output;
 pub(super) fn run(mut args: DiagramArgs, own: Own<'_>) -> Result<Exit, Failed> {
     outputs::check(args.out.as_deref())?;
     let target = Target { out: args.out.take(), opens: !args.no_open };
-    let is_file = |name: &&str| !args.run.names_run() && (name.parse::<usize>().is_err() || Path::new(name).is_file());
-    if let Some(file) = args.source.as_deref().filter(is_file) {
+    if let Some(file) = trace_file(&args) {
         return target.take(&stored(file)?);
     }
     let single = SingleRun::find(args.source.as_deref(), &mut args.run, own, 1)?;
     install_logger();
     play(single, target)
+}
+
+/// Returns the stored trace that the user has named instead of a run.
+pub(super) fn trace_file(args: &DiagramArgs) -> Option<&str> {
+    let is_file = |name: &&str| !args.run.names_run() && (name.parse::<usize>().is_err() || Path::new(name).is_file());
+    args.source.as_deref().filter(is_file)
 }
 
 /// Reads a stored trace.
@@ -85,6 +90,7 @@ fn draw(single: &SingleRun, run: Run, recording: Recording, target: &Target) -> 
     } else {
         failure_line(&result)
     });
+    single.subject.say_if_reference();
     let diagram =
         Diagram::of_recording(&result, explanation.as_ref(), &single.replay, recording, &single.listing, &diagnosis);
     #[cfg(feature = "go")]

@@ -63,6 +63,11 @@ impl Last {
         Ok(Some(Last { campaign, failures }))
     }
 
+    /// Returns whether its options select a solution.
+    pub(super) fn names_solution(&self) -> Result<bool, Failed> {
+        Ok(!Options::of(&self.campaign)?.subject.options().is_empty())
+    }
+
     /// Fills in the options that the user has not set, so that the campaign is repeated as it was.
     pub(super) fn fill(&self, args: &mut TestArgs) -> Result<(), Failed> {
         let manifest = &self.campaign.manifest;

@@ -1,7 +1,7 @@
 //! `raftlab list`: lists all parts and tests with their points and course names, or all rules.
 
 use std::fmt::Write as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use super::args::ListArgs;
 use crate::cluster::LabKind;
@@ -9,12 +9,15 @@ use crate::fact::Terms;
 use crate::golang::Solution;
 use crate::lab::{Lab, Part, Points, Wording, Year};
 use crate::oracle::{self, Rule};
+use crate::sources::Package;
 use crate::workflow::campaign::subject::{Own, lab_of, labs_of, select};
+use crate::workflow::cargo::find::crate_here;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::output;
 
 pub(super) fn run(args: &ListArgs, own: Own<'_>) -> Result<Exit, Failed> {
-    let solution = Solution::find(".".as_ref());
+    let of_crate = crate_here();
+    let solution = if of_crate.is_some() { None } else { Solution::find(".".as_ref()) };
     if args.rules {
         let terms = if solution.is_some() { Terms::go(&[]) } else { Terms::Rust };
         let wording = Wording { terms, labs: Some(labs_of(&args.lab, solution.as_ref())) };
@@ -26,8 +29,9 @@ pub(super) fn run(args: &ListArgs, own: Own<'_>) -> Result<Exit, Failed> {
     options.labs.extend(files.into_iter().cloned());
     let services = options.edition.map(Year::services).unwrap_or_default();
     let mut lab = lab_of(&options, solution.as_ref(), services)?;
-    let is_library =
-        !own.implementation.0.profile().has_course_interface || solution.as_ref().is_some_and(Solution::has_adapter);
+    let is_library = !own.implementation.0.profile().has_course_interface
+        || solution.as_ref().is_some_and(Solution::has_adapter)
+        || of_crate.is_some_and(|folder| is_adapter(&folder));
     if is_library && options.labs.is_empty() {
         lab.parts.push(Part::of_libraries());
     }
@@ -39,6 +43,11 @@ pub(super) fn run(args: &ListArgs, own: Own<'_>) -> Result<Exit, Failed> {
         lab.keep(&of_raft);
     }
     output::print(tests(&lab).as_bytes())
+}
+
+/// Only reads the crate, because a list is not worth a build.
+fn is_adapter(folder: &Path) -> bool {
+    Package::in_folder(folder).sources().iter().any(|source| source.text.contains("main_of_library("))
 }
 
 fn rules(wording: &Wording) -> String {

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `args`, `spelling`, `colour` | Arguments, and their help texts |
 //! | `resolve`, `failed` | From the arguments of `raftlab test` to a plan; `--failed` |
+//! | `forward` | Passes a command on to the user's crate |
 //! | `until_new` | The beginning and the end of `--until-new` |
 //! | `single_run`, `last_problem` | The run that `raftlab replay`, `shrink` and `view` repeat |
 //! | `questions` | `raftlab replay --writes`, `--code` and `--line` |
@@ -32,6 +33,7 @@ mod drawings;
 mod experiment;
 mod explain;
 mod failed;
+mod forward;
 #[cfg(all(unix, feature = "grade"))]
 mod grade;
 mod grep;
@@ -56,9 +58,9 @@ mod trace_files;
 mod until_new;
 mod version;
 mod view;
-#[cfg(feature = "go")]
 mod watch;
 
+use std::ffi::OsString;
 use std::process::ExitCode;
 
 use clap::{CommandFactory as _, Parser as _};
@@ -88,7 +90,7 @@ pub fn main_of_library(name: &str, library: Library) -> ExitCode {
     command_line(Own { name, implementation: &library.into(), is_raftlab: false }, None)
 }
 
-/// The command line of raftlab itself, which can also test Go solutions.
+/// The command line of raftlab itself, which tests the crate or the Go solution in the current folder, if there is one.
 pub fn main_of_raftlab(name: &str, submission: Submission) -> ExitCode {
     command_line(Own { name, implementation: &submission.into(), is_raftlab: true }, Some(bugs::run))
 }
@@ -101,18 +103,22 @@ fn command_line(own: Own<'_>, bugs: Option<Bugs>) -> ExitCode {
     if let Some(exit) = serve_a_grader() {
         return exit;
     }
-    let ended = match spelling::arguments(std::env::args_os()).map(Args::try_parse_from) {
-        Ok(Ok(args)) => dispatch(args, own, bugs),
-        Ok(Err(error)) => return usage(&error),
+    let ended = match spelling::arguments(std::env::args_os()) {
+        Ok(arguments) => match Args::try_parse_from(&arguments) {
+            Ok(args) => dispatch(args, &arguments[1..], own, bugs),
+            Err(error) => return usage(&error),
+        },
         Err(failed) => Err(failed),
     };
-    match ended {
-        Ok(exit) => exit.into(),
-        Err(Failed { exit, message }) => {
-            output::error(&message);
-            exit.into()
-        }
+    let exit = ended.unwrap_or_else(|Failed { exit, message }| {
+        output::error(&message);
+        exit
+    });
+    // A student's `main` can drop this function's result. `raftlab test` must fail anyway.
+    if exit != Exit::Passed && forward::is_forwarded() {
+        std::process::exit(exit as i32);
     }
+    exit.into()
 }
 
 /// Handles the cases in which a grader has started this program. Then the process parses the sources of a submission,
@@ -130,9 +136,13 @@ fn serve_a_grader() -> Option<ExitCode> {
     Some(Exit::Trouble.into())
 }
 
-fn dispatch(args: Args, own: Own<'_>, bugs: Option<Bugs>) -> Result<Exit, Failed> {
+/// `arguments` are those from which `args` was parsed, without the name of the program.
+fn dispatch(args: Args, arguments: &[OsString], own: Own<'_>, bugs: Option<Bugs>) -> Result<Exit, Failed> {
     let Args { color, command } = args;
     crate::cli::colour::decide_colour(color);
+    if own.is_raftlab && !forward::is_forwarded() {
+        forward::to_crate_here(&command, arguments)?;
+    }
     match command {
         Command::New(args) => new::run(&args),
         Command::Check(args) => check::run(*args, own),
@@ -140,9 +150,8 @@ fn dispatch(args: Args, own: Own<'_>, bugs: Option<Bugs>) -> Result<Exit, Failed
         #[cfg(feature = "go")]
         Command::Doctor(args) => doctor::run(args),
         #[cfg(not(feature = "go"))]
-        Command::Doctor(_) | Command::Watch(_) => Err(Failed::not_built_in("go")),
-        #[cfg(feature = "go")]
-        Command::Watch(args) => watch::run(*args, own),
+        Command::Doctor(_) => Err(Failed::not_built_in("go")),
+        Command::Watch(args) => watch::run(*args, arguments, own),
         Command::Replay(mut args) => replay::run(&mut args, own, color),
         Command::Shrink(mut args) => shrink::run(&mut args, own),
         Command::Show(args) => show::run(&args, color),

@@ -128,6 +128,7 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         }
         None => tell(&result, &summary, explanation.as_ref(), &single.replay),
     }
+    single.subject.say_if_reference();
     Ok(Exit::of(verdict.status))
 }
 

@@ -12,13 +12,14 @@ use super::args::{TestArgs, Traces};
 use super::failed::Last;
 use crate::base::Seed;
 use crate::lab::Test;
-use crate::report::{Outline, ReplayCommand, count};
+use crate::report::{Outline, ReplayCommand, count, quoted};
 use crate::runner::StoreError;
 use crate::runner::{Keep, Mode, Planned, Rules, Slice, Store, StoredCampaign, TraceOptions};
 use crate::workflow::campaign::plan::{
     Budget, Caching, GoingBack, Output, Plan, SEED, Schedule, Screen, Selection, Storage, cores, fresh_seed,
 };
 use crate::workflow::campaign::subject::{Own, Subject};
+use crate::workflow::cargo::find::crate_below;
 use crate::workflow::error::Failed;
 use crate::workflow::folders::outputs;
 use crate::workflow::folders::runs::RUNS;
@@ -45,6 +46,13 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         last.fill(&mut args)?;
     }
     let mut subject = Subject::find(&args.subject, own)?;
+    if subject.reference_note().is_some()
+        && !args.subject.reference
+        && let Some(folder) = crate_below()
+    {
+        let folder = quoted(&folder.to_string_lossy());
+        output::warning(&format!("this tests the reference. To test the crate in {folder}, first run `cd {folder}`"));
+    }
     let added = added_tests(&args, &subject)?;
     let (tests, screen) = select(&args, &added, &subject)?;
     check_outputs(&args, &tests)?;

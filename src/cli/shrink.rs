@@ -43,7 +43,7 @@ pub(super) enum Destination<'a> {
 pub(super) fn run(args: &mut ShrinkArgs, own: Own<'_>) -> Result<Exit, Failed> {
     outputs::check(args.out.as_deref())?;
     let jobs = args.jobs.map_or_else(cores, usize::from);
-    let SingleRun { test, mut config, seed, problem, .. } =
+    let SingleRun { test, mut config, seed, problem, subject, .. } =
         SingleRun::find(args.test.as_deref(), &mut args.run, own, jobs)?;
     if let Some(problem) = problem.filter(|problem| problem.result.run.outcome.finding() != Some(&problem.finding)) {
         config = config.with_rules(rules_for(&problem, config.rules));
@@ -55,6 +55,7 @@ pub(super) fn run(args: &mut ShrinkArgs, own: Own<'_>) -> Result<Exit, Failed> {
             )));
         }
     }
+    subject.say_if_reference();
     install_logger();
     let interrupted = stop_on_ctrl_c()?;
     let effort = Effort { jobs, time_budget: args.time_budget, interrupted: interrupted.clone() };

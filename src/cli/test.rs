@@ -56,6 +56,7 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     reporter.store(|results| results.add_locations(&finished.summary));
     let changes = reporter.remember(&mut memory, &finished.summary);
 
+    // Before the runs, the prints themselves would bury this.
     plan.subject.warn_of_untraced_prints();
     reporter.show_findings(&mut finished);
     let Finished { manifest, summary, failed_build, .. } = &finished;

@@ -1,19 +1,24 @@
-//! `raftlab watch`: tests a solution in Go after each save.
+//! `raftlab watch`: tests a solution after each save.
 
 #![expect(clippy::disallowed_types, reason = "files have real times, which no run sees")]
 
+use std::ffi::OsString;
+use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, SystemTime};
 
 use crossbeam::channel::select;
 
 use super::args::{TestArgs, Traces, WatchArgs};
-use super::spelling;
-use crate::golang::Leftovers;
+use super::{forward, spelling};
+use crate::golang::Solution;
 use crate::report::watch::{Activity, Screen, Status};
-use crate::workflow::campaign::go_version::choose;
+use crate::sources::Package;
 use crate::workflow::campaign::solution::solution;
 use crate::workflow::campaign::subject::{Own, Subject};
+use crate::workflow::cargo::build::Messages;
+use crate::workflow::cargo::find::crate_here;
+use crate::workflow::cargo::metadata::Crate;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::interrupt::stop_on_ctrl_c;
 use crate::workflow::watch::process::{Message, Process, Task};
@@ -29,32 +34,70 @@ const INTERVAL: Duration = Duration::from_millis(100);
 /// Maximum number of lines that are kept of what a build prints.
 const NOTES: usize = 200;
 
-pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
+pub(super) fn run(args: WatchArgs, arguments: &[OsString], own: Own<'_>) -> Result<Exit, Failed> {
     let title = format!("raftlab watch {}", args.names.join(" "));
     let polls = args.poll;
     let args = check_args(args);
+    let of_crate =
+        if own.is_reference() { crate_here() } else { Package::of_this_program().map(|package| package.folder) };
+    let of_crate = of_crate.filter(|_| args.subject.go.is_none());
     if let Some(task) = Task::of_this_process() {
         colored::control::set_override(task.is_coloured);
-        return round::play(super::resolve::resolve(args, own)?, task);
+        return match of_crate.filter(|_| !forward::is_forwarded()) {
+            Some(folder) => Err(forward::build(&folder, Messages::Errors)?.take_over(arguments)),
+            None => round::play(super::resolve::resolve(args, own)?, task),
+        };
+    }
+    // Under `cargo run`, each build replaces this program's file, and the system then no longer knows its path.
+    let program = std::env::current_exe()
+        .map_err(|error| Failed::trouble(format!("cannot find this program's own file: {error}")))?;
+    // No save repairs a wrong command line.
+    let filter = args.filter.as_deref().map(crate::cli::resolve::pattern).transpose()?;
+    if let Some(folder) = of_crate {
+        let watched = Crate::open(&folder)?;
+        let saves = Saves::in_crate(&watched, &args.lab.labs, polls)?;
+        // A save would kill the first build, which takes minutes. If it fails, the first round shows why.
+        watched.announce_build();
+        let _ = watched.build(Messages::All);
+        return repeat_rounds(&program, &title, &saves, &mut |_| {});
     }
     let Some(solution) = solution(&args.subject)?.filter(|_| own.is_raftlab) else {
         return Err(Failed::usage(
-            "`raftlab watch` needs a solution in Go: run it in one, or name its folder with --go. For Rust, use `check` \
-             after each change",
+            "`raftlab watch` needs a solution: run it in your crate or in your labs in Go, or name their folder with --go",
         ));
     };
-    // No save repairs a wrong command line.
-    let filter = args.filter.as_deref().map(crate::cli::resolve::pattern).transpose()?;
     Subject::find(&args.subject, own)?.select(&args.lab, &args.names, filter.as_ref())?;
-    let saves = Saves::in_folder(solution.root(), &args.lab.labs, polls)?;
-    let mut leftovers = Leftovers::of(&choose(solution.root(), args.subject.go_version.as_deref())?);
+    let saves = Saves::in_go(solution.root(), &args.lab.labs, polls)?;
+    repeat_rounds(&program, &title, &saves, &mut leftovers_of_go(&solution)?)
+}
+
+/// Returns a function that notes what a build has left in Go's cache. Dropping it removes those files.
+#[cfg(feature = "go")]
+fn leftovers_of_go(solution: &Solution) -> Result<impl FnMut(SystemTime), Failed> {
+    let go = crate::workflow::campaign::go_version::choose(solution.root(), None)?;
+    let mut leftovers = crate::golang::Leftovers::of(&go);
+    Ok(move |began| leftovers.add_build(began))
+}
+
+#[cfg(not(feature = "go"))]
+fn leftovers_of_go(_: &Solution) -> Result<fn(SystemTime), Failed> {
+    Err(Failed::not_built_in("go"))
+}
+
+/// Starts `program` for a round after each save, until Ctrl-C. `after_round` gets the time at which a round has begun.
+fn repeat_rounds(
+    program: &Path,
+    title: &str,
+    saves: &Saves,
+    after_round: &mut dyn FnMut(SystemTime),
+) -> Result<Exit, Failed> {
     let (interrupted, mut screen) = (stop_on_ctrl_c()?, Screen::new(title.trim_end()));
     let cannot = |error| Failed::trouble(format!("cannot start a build in the temporary folder: {error}"));
     let folder = tempfile::Builder::new().prefix("raftlab-watch-").tempdir().map_err(cannot)?;
     let mut task = Task::first(folder.path());
     while !interrupted.load(Ordering::Relaxed) {
         let (began, mut status, mut notes) = (SystemTime::now(), Status::default(), vec![]);
-        let mut process = Process::start(&task).map_err(cannot)?;
+        let mut process = Process::start(program, &task).map_err(cannot)?;
         screen.begin();
         screen.show(&status, &notes);
         while !interrupted.load(Ordering::Relaxed) {
@@ -66,7 +109,8 @@ pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
                             saves.add_data(&news.1);
                             status = news.0;
                         }
-                        Ok(Message::Note(note)) => notes.extend((notes.len() < NOTES).then_some(note)),
+                        Ok(Message::Note(note)) if notes.len() < NOTES => notes.push(note),
+                        Ok(Message::Note(_)) => continue,
                         Err(_) => {
                             if let Some(note) = process.ended() {
                                 notes.extend(note);
@@ -80,7 +124,7 @@ pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
             }
         }
         drop(process);
-        leftovers.add_build(began);
+        after_round(began);
         while saves.events.recv_timeout(QUIET).is_ok() && !interrupted.load(Ordering::Relaxed) {}
         task.number += 1;
         task.width = crate::report::terminal_width();

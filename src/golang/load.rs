@@ -165,11 +165,6 @@ impl Solution {
     pub(crate) fn is_in_folder_of(&self, other: &Solution) -> bool {
         self.root == other.root && self.package == other.package
     }
-
-    /// Returns the folder that contains all its packages.
-    pub(crate) fn root(&self) -> &Path {
-        &self.root
-    }
 }
 
 pub(crate) fn default_runs() -> usize {

@@ -71,7 +71,6 @@ mod snippet;
 mod totals;
 mod units;
 mod view;
-#[cfg(feature = "go")]
 pub(crate) mod watch;
 mod wrap;
 
@@ -102,6 +101,7 @@ pub use problems::vet_text;
 pub(crate) use problems::{first_text, run_text};
 pub(crate) use question::NextQuestion;
 pub use replay::{ReplayCommand, quoted};
+pub(crate) use replay::{TYPED_PROGRAM, program as typed_program};
 pub use units::count;
 pub use view::{Filter, UnknownTopic, View, topics_named};
 pub(crate) use wrap::{terminal_width, wrap};

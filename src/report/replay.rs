@@ -5,6 +5,9 @@ use std::path::Path;
 use crate::base::{Seed, Shell};
 use crate::runner::internal::{Outcome, RunResult, WorstRun};
 
+/// The variable in which raftlab tells the program of a crate what the user has typed to start raftlab.
+pub(crate) const TYPED_PROGRAM: &str = "RAFTLAB_TYPED_PROGRAM";
+
 const END_HANGS: &str = " --end-hangs";
 
 /// The parts that the commands for all runs share.
@@ -47,11 +50,8 @@ impl ReplayCommand {
         if worst.needs_end_of_hangs {
             command += END_HANGS;
         }
-        if let Some([first, last]) = worst.period {
-            // Whole milliseconds around the period keep the command short.
-            let seconds = |millis: u64| format!("{}.{:03}", millis / 1_000, millis % 1_000);
-            let from = seconds(first.as_micros() / 1_000);
-            let to = seconds(last.as_micros().div_ceil(1_000));
+        if let Some(period) = worst.period {
+            let [from, to] = period.map(|instant| instant.as_micros() as f64 / 1e6);
             command += &format!(" --from {from} --to {to}");
         }
         command
@@ -72,7 +72,10 @@ fn hang_option(result: &RunResult) -> &'static str {
 }
 
 /// Returns what the user typed to start this program.
-pub(super) fn program() -> String {
+pub(crate) fn program() -> String {
+    if let Ok(typed) = std::env::var(TYPED_PROGRAM) {
+        return typed;
+    }
     let typed = std::env::args().next().unwrap_or_else(|| "raftlab".to_owned());
     let package = std::env::var("CARGO_PKG_NAME").ok();
     let here = std::env::current_dir().ok();

@@ -10,6 +10,7 @@
 //! | `listing` | The lines of a submission in Go or Rust, with their functions |
 //! | `line`, `syntax`, `rust_syntax` | What such a line and its function do |
 //! | `manifest` | Generates the manifest of a crate that contains an implementation |
+//! | `cargo` | Starts cargo |
 //! | `signs` | What to look for, as a table |
 //! | `imports` | Resolves the names in a file |
 //! | `containers` | Finds names that refer to certain container types |
@@ -22,6 +23,7 @@
 //! The search parses the sources, so it ignores comments and strings. It also ignores code that is only compiled for
 //! tests. It does not infer types, so it does not recognise a map that a function returns.
 
+mod cargo;
 mod containers;
 mod imports;
 mod line;
@@ -40,6 +42,7 @@ mod tests_only;
 mod used_files;
 mod walk;
 
+pub(crate) use cargo::cargo;
 pub use line::Line;
 pub use listing::Listing;
 pub(crate) use manifest::OVERRIDES;

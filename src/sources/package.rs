@@ -65,7 +65,6 @@ impl Package {
     }
 
     /// Returns the package whose `src` is in this folder, without reading its manifest.
-    #[cfg(all(unix, feature = "grade"))]
     pub(crate) fn in_folder(folder: &Path) -> Package {
         Package { folder: folder.to_owned(), name: String::new() }
     }

@@ -4,12 +4,14 @@
 //! |---|---|
 //! | `campaign`, `watch`, `grading`, `gallery`, `student_crate` | The steps of `test`, `watch`, `grade`, `bugs` and `new` |
 //! | `options`, `grade_options`, `partition` | What the user has chosen, as far as these steps need it |
+//! | `cargo` | Finds, builds and starts a user's crate |
 //! | `folders` | Where campaigns and compiled solutions are kept |
 //! | `error` | Exit codes, and errors that end a command |
 //! | `output` | Notes and warnings on the way. No other file here prints. |
 //! | `interrupt` | Ctrl-C and SIGTERM |
 
 pub(crate) mod campaign;
+pub(crate) mod cargo;
 pub(crate) mod error;
 pub(crate) mod folders;
 pub(crate) mod gallery;
@@ -21,5 +23,4 @@ pub(crate) mod options;
 pub(crate) mod output;
 pub(crate) mod partition;
 pub(crate) mod student_crate;
-#[cfg(feature = "go")]
 pub(crate) mod watch;

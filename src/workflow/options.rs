@@ -55,7 +55,7 @@ pub(crate) struct SubjectArgs {
     #[arg(long, value_name = "FILE", conflicts_with = "go")]
     pub(crate) wasm: Option<PathBuf>,
 
-    /// Test raftlab's own implementation, even if there is Go code nearby.
+    /// Test raftlab's own implementation, even in a crate or with Go code nearby.
     #[arg(long, conflicts_with_all = ["go", "wasm", "go_version"])]
     pub(crate) reference: bool,
 

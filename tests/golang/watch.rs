@@ -41,7 +41,7 @@ fn lab_is_compiled_when_its_first_test_is_due() {
 #[test]
 fn watch_refuses_what_no_save_repairs() {
     Solution::new().run(&["watch", "3Z"]).says(2, &["there is no part or test `3Z`"]);
-    super::Bench::new().run(&["watch"]).says(2, &["needs a solution in Go"]);
+    super::Bench::new().run(&["watch"]).says(2, &["needs a solution"]);
 }
 
 #[cfg(target_os = "linux")]

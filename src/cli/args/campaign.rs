@@ -153,7 +153,6 @@ pub(in crate::cli) struct TestArgs {
 
 impl TestArgs {
     /// Returns the arguments of a plain `raftlab test`.
-    #[cfg(feature = "go")]
     pub(in crate::cli) fn defaults() -> TestArgs {
         use clap::Parser;
 

@@ -58,7 +58,7 @@ pub(super) enum Command {
     Check(Box<TestArgs>),
     /// Run tests many times.
     Test(Box<TestArgs>),
-    /// Test a Go solution whenever a file is saved, and show the first failure.
+    /// Test a solution whenever a file is saved, and show the first failure.
     Watch(Box<WatchArgs>),
     /// Show how raftlab builds and reads a Go solution, and why it cannot read something.
     Doctor(DoctorArgs),

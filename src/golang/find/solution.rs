@@ -230,6 +230,11 @@ impl Solution {
         self.folder(LabKind::Raft)
     }
 
+    /// Returns the folder that contains all its packages.
+    pub(crate) fn root(&self) -> &Path {
+        &self.root
+    }
+
     /// Returns the folder of a lab's own package, like [`place`](Solution::place).
     pub(crate) fn folder(&self, lab: LabKind) -> PathBuf {
         // An adapter can be in the root itself, which would leave a slash at the end.

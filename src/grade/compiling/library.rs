@@ -207,15 +207,8 @@ fn used(package: &Path) -> Result<Vec<(String, String)>, String> {
 
 /// Returns a command that runs cargo in the package's folder, as if a user had started it there.
 fn cargo(package: &Path) -> Command {
-    let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    let mut cargo = crate::sources::cargo();
     cargo.current_dir(package);
-    // If cargo started this program, it has set variables that must not affect the inner cargo.
-    for (variable, _) in std::env::vars_os() {
-        let name = variable.to_string_lossy();
-        if name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_") {
-            cargo.env_remove(&variable);
-        }
-    }
     cargo
 }
 

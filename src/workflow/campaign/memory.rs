@@ -156,7 +156,6 @@ impl Memory {
     }
 
     /// Notes that the code has a problem, although none of its own tests has shown that.
-    #[cfg(feature = "go")]
     pub(crate) fn note_seen(&mut self, seen: &crate::memory::Entry) {
         if let Some(entry) = self.record.problems.iter_mut().find(|entry| entry.id == seen.id) {
             entry.note_seen(&self.code, &seen.reported().test);

@@ -100,7 +100,6 @@ impl Revisit {
     }
 
     /// Returns the place of the problem that gets the current runs.
-    #[cfg(feature = "go")]
     pub(crate) fn current(&self) -> Option<usize> {
         Some(self.waiting.front()?.problem)
     }

@@ -48,6 +48,8 @@ pub(crate) struct Subject {
     pub(crate) implementation: Implementation,
     /// A digest of its code, if that is not part of this program.
     pub(crate) program: Option<String>,
+    /// Whether it is raftlab's own.
+    is_reference: bool,
     /// The solution in Go, if it is one.
     solution: Option<Solution>,
     #[cfg(feature = "go")]
@@ -71,6 +73,7 @@ impl Subject {
             #[cfg(feature = "go")]
             programs: None,
             program: None,
+            is_reference: false,
             solution: None,
             #[cfg(feature = "go")]
             go: None,
@@ -100,7 +103,7 @@ impl Subject {
             None if args.reference_raft => Err(Failed::usage(
                 "--reference-raft is for the services of a Go solution, and there is none here: name its folder with --go",
             )),
-            None => Ok(Subject::new(name.to_owned(), implementation.clone())),
+            None => Ok(Subject { is_reference: is_raftlab, ..Subject::new(name.to_owned(), implementation.clone()) }),
         }
     }
 
@@ -154,6 +157,22 @@ impl Subject {
         self.name.clone()
     }
 
+    /// Returns a sentence that keeps users from taking the reference's results for their own.
+    pub(crate) fn reference_note(&self) -> Option<&'static str> {
+        self.is_reference.then_some("This has tested the reference, which is raftlab's own solution.")
+    }
+
+    pub(crate) fn say_if_reference(&self) {
+        if let Some(note) = self.reference_note() {
+            crate::workflow::output::note(note);
+        }
+    }
+
+    /// Returns its crate, if it is a user's solution in this program.
+    fn package(&self) -> Option<Package> {
+        Package::of_this_program().filter(|_| self.program.is_none() && !self.is_reference)
+    }
+
     pub(crate) fn is_in_go(&self) -> bool {
         self.solution.is_some()
     }
@@ -162,7 +181,7 @@ impl Subject {
     pub(crate) fn sources(&self) -> Option<PathBuf> {
         match &self.solution {
             Some(solution) => Some(solution.place()),
-            None => Package::of_this_program().filter(|_| self.program.is_none()).map(|package| package.folder),
+            None => self.package().map(|package| package.folder),
         }
     }
 
@@ -200,13 +219,12 @@ impl Subject {
         if let Some(programs) = &self.programs {
             return programs.listing();
         }
-        let package = Package::of_this_program().filter(|_| self.program.is_none());
-        package.map(|package| Listing::of_rust(&package.folder, package.sources())).unwrap_or_default()
+        self.package().map(|package| Listing::of_rust(&package.folder, package.sources())).unwrap_or_default()
     }
 
-    /// Warns if a crate prints to the terminal. Call this after the runs, whose prints would bury the warning.
+    /// Warns if a crate prints to the terminal.
     pub(crate) fn warn_of_untraced_prints(&self) {
-        let Some(package) = Package::of_this_program().filter(|_| self.program.is_none()) else { return };
+        let Some(package) = self.package() else { return };
         let Some(prints) = untraced_prints(&package.sources()) else { return };
         let has_library = package.folder.join("src/lib.rs").is_file();
         let root = if has_library && !prints.place.starts_with("src/main.rs") { "src/lib.rs" } else { "src/main.rs" };

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 use serde_json::Value;
 
@@ -38,8 +38,7 @@ impl Workspace {
     }
 
     fn start_cargo(&self, jobs: usize) -> io::Result<Child> {
-        let program = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-        Command::new(program)
+        crate::sources::cargo()
             .args(["build", "--release", "--offline", "--keep-going", "--message-format", "json"])
             .args(["--jobs", &jobs.to_string()])
             .arg("--manifest-path")

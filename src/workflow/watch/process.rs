@@ -53,7 +53,7 @@ impl Task {
     }
 }
 
-/// A round. Dropping it kills the process and Go's compilers, and removes their files.
+/// A round. Dropping it kills the process and its compilers, and removes their files.
 pub(crate) struct Process {
     pub(crate) messages: Receiver<Message>,
     child: Child,
@@ -61,9 +61,9 @@ pub(crate) struct Process {
 }
 
 impl Process {
-    pub(crate) fn start(task: &Task) -> io::Result<Process> {
+    pub(crate) fn start(program: &Path, task: &Task) -> io::Result<Process> {
         let files = tempfile::tempdir_in(&task.folder)?;
-        let mut command = Command::new(std::env::current_exe()?);
+        let mut command = Command::new(program);
         command.args(std::env::args_os().skip(1)).env(VARIABLE, serde_json::to_string(task)?);
         command.env(CACHE, files.path()).env("GOTMPDIR", files.path());
         #[cfg(unix)]

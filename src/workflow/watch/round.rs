@@ -48,16 +48,21 @@ struct Round {
     tracker: Tracker,
     task: Task,
     status: Status,
+    /// Where the status goes.
+    parent: Box<dyn io::Write>,
     /// Number of seeds that this round has drawn.
     seeds: u64,
 }
 
 pub(crate) fn play(mut plan: Plan, task: Task) -> Result<Exit, Failed> {
+    let parent = output::reserved_stdout();
+    // The screen only keeps the first lines of stderr.
+    plan.subject.warn_of_untraced_prints();
     let memory = Memory::open(&plan, &plan.manifest(), true);
     memory.adapt(&mut plan);
     let tracker = memory.tracker(&plan);
     let (tests, budget) = (plan.selection.tests.clone(), plan.schedule.budget);
-    Round { plan, tests, budget, memory, tracker, task, status: Status::default(), seeds: 0 }.play()?;
+    Round { plan, tests, budget, memory, tracker, task, status: Status::default(), parent, seeds: 0 }.play()?;
     Ok(Exit::Passed)
 }
 
@@ -278,7 +283,7 @@ impl Round {
         self.status.activity = activity;
         let line = serde_json::to_string(&(&self.status, self.plan.subject.used_files())).unwrap_or_default() + "\n";
         // Without its parent, this process is about to end.
-        let _ = output::print(line.as_bytes());
+        let _ = self.parent.write_all(line.as_bytes());
     }
 }
 

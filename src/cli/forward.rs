@@ -1,0 +1,88 @@
+//! Passes a command on to the crate around the current folder, whose program contains the user's solution.
+
+use std::ffi::OsString;
+use std::path::Path;
+
+use super::args::{Command, TestArgs};
+use super::diagram::trace_file;
+use super::failed::Last;
+use crate::report::TYPED_PROGRAM;
+use crate::workflow::cargo::build::Messages;
+use crate::workflow::cargo::find::crate_here;
+use crate::workflow::cargo::metadata::Crate;
+use crate::workflow::cargo::program::Program;
+use crate::workflow::error::Failed;
+use crate::workflow::options::SubjectArgs;
+use crate::workflow::output;
+
+/// Returns if raftlab has to perform the command itself. Otherwise, the crate's program takes the place of this process.
+pub(super) fn to_crate_here(command: &Command, arguments: &[OsString]) -> Result<(), Failed> {
+    if !runs_solution_here(command) {
+        return Ok(());
+    }
+    let Some(folder) = crate_here() else { return Ok(()) };
+    let mut messages = Messages::All;
+    if let Command::Test(args) | Command::Check(args) = command {
+        if repeats_other_solution(args)? {
+            return Ok(());
+        }
+        if args.output.quiet {
+            messages = Messages::Errors;
+        }
+    }
+    Err(build(&folder, messages)?.take_over(arguments))
+}
+
+/// Returns whether raftlab has just built this program, and has passed its command on to it.
+pub(super) fn is_forwarded() -> bool {
+    std::env::var_os(TYPED_PROGRAM).is_some()
+}
+
+/// Builds the program of the crate in a folder.
+pub(super) fn build(folder: &Path, messages: Messages) -> Result<Program, Failed> {
+    let own = Crate::open(folder)?;
+    if messages == Messages::All {
+        own.announce_build();
+    }
+    let program = Program::open(own.build(messages)?, &own)?;
+    let installed = env!("CARGO_PKG_VERSION");
+    if program.version != installed {
+        output::note(&format!(
+            "the crate depends on raftlab {}, so that version runs this command, and not {installed}. Its Cargo.toml decides this",
+            program.version
+        ));
+    }
+    Ok(program)
+}
+
+fn runs_solution_here(command: &Command) -> bool {
+    let is_here = |subject: &SubjectArgs| subject.options().is_empty();
+    // Without `_`, whoever adds a command must decide whether it may run a stranger's code.
+    match command {
+        Command::Test(args) | Command::Check(args) => is_here(&args.subject),
+        Command::Replay(args) => is_here(&args.run.subject),
+        Command::Shrink(args) => is_here(&args.run.subject),
+        Command::View(args) => is_here(&args.run.subject) && trace_file(args).is_none(),
+        // It has to outlast compile errors, so it only passes on its rounds.
+        Command::Watch(_) => false,
+        Command::New(_)
+        | Command::Doctor(_)
+        | Command::Show(_)
+        | Command::Grade(_)
+        | Command::Merge(_)
+        | Command::Report(_)
+        | Command::Compare(_)
+        | Command::Grep(_)
+        | Command::Clean(_)
+        | Command::List(_)
+        | Command::Explain(_)
+        | Command::Bugs(_)
+        | Command::Completions { .. } => false,
+    }
+}
+
+/// `--failed` takes options such as `--go` from the earlier campaign.
+fn repeats_other_solution(args: &TestArgs) -> Result<bool, Failed> {
+    let Some(folder) = &args.failed else { return Ok(false) };
+    Last::find(folder.as_deref())?.map_or(Ok(false), |last| last.names_solution())
+}

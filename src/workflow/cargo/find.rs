@@ -1,0 +1,156 @@
+//! Finds the crate that a command is about. This runs nothing, not even cargo.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use toml::{Table, Value};
+
+use crate::golang::Solution;
+use crate::workflow::folders::subfolders;
+
+pub(super) const MANIFEST: &str = "Cargo.toml";
+pub(super) const RAFTLAB: &str = env!("CARGO_PKG_NAME");
+
+/// The tables of a manifest from which its programs and examples get libraries.
+pub(super) const DEPENDENCIES: [&str; 2] = ["dependencies", "dev-dependencies"];
+
+/// The current folder can be a whole home folder, so the search below it ends after this many folders.
+const FOLDERS: usize = 200;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Kind {
+    Raftlab,
+    UsesRaftlab,
+    Other,
+}
+
+/// Returns the folder of the nearest crate or workspace that depends on raftlab, in the current folder or above.
+pub(crate) fn crate_here() -> Option<PathBuf> {
+    let here = dunce::canonicalize(".").ok()?;
+    let folder = here.ancestors().find(|folder| kind_of(folder) != Kind::Other)?;
+    (uses_raftlab(folder) && !is_go_nearer(&here, folder)).then(|| folder.to_owned())
+}
+
+/// Returns such a crate up to two levels below the current folder. The user may have meant it, but it can be anybody's code.
+pub(crate) fn crate_below() -> Option<PathBuf> {
+    let here = dunce::canonicalize(".").ok()?;
+    if here.ancestors().any(|folder| kind_of(folder) == Kind::Raftlab) {
+        return None;
+    }
+    let children = subfolders(&here);
+    let outside_of_clones = children.iter().filter(|child| kind_of(child) != Kind::Raftlab);
+    let grandchildren = outside_of_clones.flat_map(|child| subfolders(child));
+    let found = children.iter().cloned().chain(grandchildren).take(FOLDERS).find(|folder| uses_raftlab(folder))?;
+    Some(found.strip_prefix(&here).ok()?.to_owned())
+}
+
+pub(crate) fn uses_raftlab(folder: &Path) -> bool {
+    kind_of(folder) == Kind::UsesRaftlab
+}
+
+/// Returns whether the user has gone from a crate's folder towards a solution in Go inside of it.
+fn is_go_nearer(here: &Path, of_crate: &Path) -> bool {
+    if here == of_crate {
+        return false;
+    }
+    let Some(solution) = Solution::find(here) else { return false };
+    let Ok(root) = dunce::canonicalize(solution.root()) else { return false };
+    let is_inside = root.starts_with(of_crate) && root != of_crate;
+    let is_on_the_way = root.starts_with(here) || here.starts_with(&root);
+    is_inside && is_on_the_way
+}
+
+fn kind_of(folder: &Path) -> Kind {
+    match kind_of_crate(folder) {
+        Kind::Other if members_of(folder).iter().any(|member| kind_of_crate(member) == Kind::UsesRaftlab) => {
+            Kind::UsesRaftlab
+        }
+        kind => kind,
+    }
+}
+
+fn kind_of_crate(folder: &Path) -> Kind {
+    let Some(manifest) = read(&folder.join(MANIFEST)) else { return Kind::Other };
+    let calls_raftlab = || read(&folder.join("src/main.rs")).is_some_and(|code| code.contains("raftlab::cli::"));
+    match kind_of_manifest(&manifest) {
+        // If the manifest has lost the dependency, cargo's error is better than a pass of the reference.
+        Kind::Other if calls_raftlab() => Kind::UsesRaftlab,
+        kind => kind,
+    }
+}
+
+/// Returns the folders of a workspace's crates.
+fn members_of(folder: &Path) -> Vec<PathBuf> {
+    let manifest: Table = read(&folder.join(MANIFEST)).and_then(|text| text.parse().ok()).unwrap_or_default();
+    let names = manifest.get("workspace").and_then(|workspace| workspace.get("members")?.as_array());
+    let mut members = Vec::new();
+    for name in names.into_iter().flatten().filter_map(Value::as_str) {
+        let member = folder.join(name);
+        match member.parent() {
+            Some(parent) if name.contains('*') => members.extend(subfolders(parent)),
+            _ => members.push(member),
+        }
+    }
+    members
+}
+
+fn read(file: &Path) -> Option<String> {
+    // A pipe would never end.
+    file.is_file().then(|| String::from_utf8_lossy(&fs::read(file).unwrap_or_default()).into_owned())
+}
+
+/// A damaged manifest counts if it names raftlab anywhere.
+fn kind_of_manifest(text: &str) -> Kind {
+    // UTF-16 has zeros between these letters.
+    if !text.replace('\0', "").contains(RAFTLAB) {
+        return Kind::Other;
+    }
+    let Ok(manifest) = text.parse::<Table>() else { return Kind::UsesRaftlab };
+    let name = manifest.get("package").and_then(|package| package.get("name")?.as_str());
+    if name == Some(RAFTLAB) {
+        Kind::Raftlab
+    } else if raftlab_in(&manifest).is_some() {
+        Kind::UsesRaftlab
+    } else {
+        Kind::Other
+    }
+}
+
+/// Returns the dependency on raftlab in a manifest, or in its table `workspace`.
+pub(super) fn raftlab_in(manifest: &Table) -> Option<&Value> {
+    let platforms = manifest.get("target").and_then(Value::as_table).into_iter().flat_map(Table::values);
+    for section in platforms.filter_map(Value::as_table).chain([manifest]) {
+        let mut entries = DEPENDENCIES.iter().filter_map(|kind| section.get(*kind)?.as_table()).flatten();
+        if let Some((_, entry)) = entries.find(|(name, entry)| is_raftlab(name, entry)) {
+            return Some(entry);
+        }
+    }
+    None
+}
+
+/// A manifest can give a dependency another name.
+pub(super) fn is_raftlab(name: &str, entry: &Value) -> bool {
+    entry.get("package").and_then(Value::as_str).unwrap_or(name) == RAFTLAB
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_form_of_the_dependency_counts_and_so_does_a_damaged_manifest() {
+        for text in [
+            "[dependencies]\nraftlab = '0.1'",
+            "\u{feff}[dependencies.raftlab]\r\npath = '..'",
+            "[dependencies]\nlab = { package = 'raftlab', git = 'x' }",
+            "[dev-dependencies]\nraftlab.workspace = true",
+            "[target.'cfg(unix)'.dependencies]\nraftlab = '0.1'",
+            "[dependencies\nraftlab = '0.1'",
+            "r\0a\0f\0t\0l\0a\0b\0",
+        ] {
+            assert_eq!(kind_of_manifest(text), Kind::UsesRaftlab, "{text}");
+        }
+        assert_eq!(kind_of_manifest("[package]\nname = 'raftlab-notes'"), Kind::Other);
+        assert_eq!(kind_of_manifest(include_str!("../../../Cargo.toml")), Kind::Raftlab);
+    }
+}

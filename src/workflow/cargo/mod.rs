@@ -1,0 +1,13 @@
+//! Finds, builds and starts a user's crate. Its program contains its own raftlab, which does the rest.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `find` | Which crate a folder belongs to. It only reads files. |
+//! | `metadata` | What cargo knows about the crate, and which of its programs is the solution |
+//! | `build` | Compiles that program |
+//! | `program` | Starts it |
+
+pub(crate) mod build;
+pub(crate) mod find;
+pub(crate) mod metadata;
+pub(crate) mod program;
