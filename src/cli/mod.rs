@@ -69,6 +69,7 @@ use crate::api::{MakeRaft, Submission};
 use crate::cluster::library::Library;
 #[cfg(all(unix, feature = "grade"))]
 use crate::grade::{Task, become_confined, parsed_for_a_grader};
+use crate::workflow::campaign::old_program;
 use crate::workflow::campaign::subject::Own;
 pub use crate::workflow::error::Exit;
 use crate::workflow::error::Failed;
@@ -140,12 +141,13 @@ fn serve_a_grader() -> Option<ExitCode> {
 fn dispatch(args: Args, arguments: &[OsString], own: Own<'_>, bugs: Option<Bugs>) -> Result<Exit, Failed> {
     let Args { color, command } = args;
     crate::cli::colour::decide_colour(color);
-    if own.is_raftlab && !forward::is_forwarded() {
+    if own.is_reference() && !forward::is_forwarded() {
         forward::to_crate_here(&command, arguments)?;
     }
     match command {
         Command::New(args) => new::run(&args),
         Command::Check(args) => check::run(*args, own),
+        Command::Test(args) if old_program::is_old_program() => old_program::serve(resolve::resolve(*args, own)?),
         Command::Test(args) => test::run(crate::cli::resolve::resolve(*args, own)?),
         #[cfg(feature = "go")]
         Command::Doctor(args) => doctor::run(args),

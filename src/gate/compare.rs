@@ -151,7 +151,6 @@ impl Comparison {
     }
 
     /// Returns the problems that are worse because the baseline lacks them: altogether, or in the test with this path.
-    #[cfg(feature = "go")]
     pub(crate) fn new_problems(&self) -> Vec<(String, Option<String>)> {
         let rows = self.rows().filter(|(_, row)| row.evidence.is_proof && row.verdict == Some(Verdict::Worse));
         rows.filter_map(|(test, row)| Some((row.problem.clone()?, test.map(|test| test.test.path())))).collect()

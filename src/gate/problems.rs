@@ -115,7 +115,6 @@ fn failures_without_baseline(campaign: &Detailed, paired: &[Paired<'_>]) -> Vec<
     found
 }
 
-#[cfg(feature = "go")]
 impl Detailed {
     /// Returns in how many runs of the test with this path a problem has appeared, and the number of all its runs.
     pub(crate) fn runs_with(&self, problem: &str, path: &str) -> (u64, u64) {

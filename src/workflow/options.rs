@@ -150,7 +150,7 @@ pub(crate) struct GateArgs {
     #[arg(long, value_name = "FILE", group = "compared")]
     pub(crate) baseline: Option<PathBuf>,
 
-    /// Compare a solution in Go with this revision of its Git repository, such as main. The problems of that revision pass.
+    /// Compare the solution with this revision of its Git repository, such as main. The problems of that revision pass.
     #[arg(long, value_name = "REVISION", group = "compared")]
     #[arg(conflicts_with_all = ["save_baseline", "until_failure", "until_new", "time_budget", "fail_fast", "max_fail", "failed"])]
     pub(crate) against: Option<String>,

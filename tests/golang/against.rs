@@ -61,7 +61,7 @@ fn old_problem_passes_and_a_new_one_fails() {
 fn revision_that_cannot_be_used_is_named() {
     let solution = Solution::new();
     gate(&solution, "--against main", 2, &["cannot open a Git repository"]);
-    gate(&solution, "--against main --reference --edition 2024", 2, &["is for a solution in Go"]);
+    gate(&solution, "--against main --reference --edition 2024", 2, &["needs the sources of a solution"]);
     let solution = committed(solution.with("raft/raft.go", "go rf.apply()", "go rf.missing()"));
     let solution = solution.with("raft/raft.go", "go rf.missing()", "go rf.apply()");
     gate(&solution, "--against mian", 2, &["--against mian: the repository has no such revision"]);

@@ -5,20 +5,18 @@
 use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
+use super::old_program::{Built, End, OldProgram};
 use super::plan::Plan;
-use super::subject::Subject;
 use crate::gate::{Collector, Detailed};
 use crate::report::{Human, count};
 use crate::runner::internal::{
-    CampaignSpec, Controls, Keep, Listener, Manifest, Opening, Options, Planned, ProblemId, Progress, RunResult,
-    Summary, TraceFolder, TraceOptions, Work, run_with, usual_work,
+    CampaignSpec, Listener, Manifest, Opening, Planned, ProblemId, Progress, RunResult, Summary, Work, usual_work,
 };
-use crate::workflow::error::{Exit, Failed};
+use crate::workflow::error::Failed;
 use crate::workflow::folders::revision::{Checkout, check_out};
-use crate::workflow::options::SubjectArgs;
 use crate::workflow::output;
 
 /// The default of `--search-budget`. It is counted as work, so every machine plays the same runs.
@@ -37,7 +35,7 @@ const ROUND_RUNS: [u64; 2] = [2, 16];
 
 pub(super) struct OldCode {
     pub(super) revision: String,
-    subject: Subject,
+    program: OldProgram,
     /// The tests of the campaign that it can run.
     tests: Vec<Planned>,
     _checkout: Checkout,
@@ -47,54 +45,37 @@ impl OldCode {
     /// Builds the revision. Returns none if it can run no test, so that all errors of the campaign count.
     pub(super) fn open(revision: &str, plan: &Plan) -> Result<Option<OldCode>, Failed> {
         let checkout = check_out(revision, &plan.subject.sources().unwrap_or_default())?;
-        let nothing = |reason: &str| {
-            output::warning(&format!("{revision} {reason}, so nothing is compared, and every error counts"));
-            Ok(None)
-        };
-        let Some(mut subject) = plan.subject.version_in(&checkout.folder) else {
-            return nothing("has no solution in this folder");
-        };
-        let mut tests = plan.selection.tests.clone();
-        tests.retain(|Planned { test, .. }| {
-            subject.has_service_of(test) && !subject.has_not_started(test) && !subject.lacks_snapshots_for(test)
-        });
-        if tests.is_empty() {
-            return nothing("has not started these labs");
+        match OldProgram::build(revision, &checkout, plan)? {
+            Built::Ready(program, tests) => {
+                Ok(Some(OldCode { revision: revision.to_owned(), program, tests, _checkout: checkout }))
+            }
+            Built::Useless(reason) => {
+                warn_of_no_comparison(revision, reason);
+                Ok(None)
+            }
         }
-        if !plan.output.quiet {
-            output::say(&format!("building {revision}"));
-        }
-        let all: Vec<_> = tests.iter().map(|planned| planned.test.clone()).collect();
-        subject.prepare(&all, &mut SubjectArgs::default(), plan.schedule.jobs)?;
-        tests.retain(|planned| subject.build(&planned.test).is_ok());
-        // The push that repairs a build must be able to pass.
-        match subject.failed_build() {
-            Some(failed) if failed.exit != Exit::Usage => return Err(failed),
-            Some(failed) => output::warning(&format!("in {revision}, {}", failed.message)),
-            None => {}
-        }
-        if tests.is_empty() {
-            return nothing("does not compile");
-        }
-        Ok(Some(OldCode { revision: revision.to_owned(), subject, tests, _checkout: checkout }))
     }
 
-    /// Returns whether its labs have these digests.
+    /// Returns whether its labs are known to have these digests.
     pub(super) fn has_code(&self, code: &BTreeSet<String>) -> bool {
-        *code == self.subject.code(&self.tests).programs.into_values().collect()
+        self.program.in_go().is_some_and(|subject| *code == subject.code(&self.tests).programs.into_values().collect())
     }
 
-    /// Plays the seeds of the campaign. Returns none after Ctrl-C.
+    /// Plays the seeds of the campaign. Returns none after Ctrl-C, and if its program crashes.
     pub(super) fn run(&self, plan: &Plan, interrupted: &Arc<AtomicBool>) -> Result<Option<Detailed>, Failed> {
         let spec = self.spec(plan);
-        let mut manifest = Manifest::new(&spec, &self.subject.name, &plan.selection.options);
-        manifest.program.extend(self.subject.program.as_deref());
+        let subject = self.program.in_go().unwrap_or(&plan.subject);
+        let mut manifest = Manifest::new(&spec, &subject.name, &plan.selection.options);
+        manifest.program += subject.program.as_deref().unwrap_or(&self.revision);
         let human = display(plan, Progress::new(&spec).summary.planned());
         human.begin(&format!("running the same seeds with {}", self.revision));
         let mut runs = OldRuns { collector: Collector::new(manifest), human };
-        let is_complete = self.play(plan, false, interrupted, &mut runs)?;
+        let end = self.program.play(plan, spec, false, interrupted, &mut runs)?;
         runs.human.bar().finish_and_clear();
-        Ok(is_complete.then(|| runs.collector.detailed()))
+        if end == End::Crashed {
+            warn_of_no_comparison(&self.revision, "crashes");
+        }
+        Ok((end == End::Complete).then(|| runs.collector.detailed()))
     }
 
     /// Looks for the `new` problems of the `campaign`, and adds those that it finds to the `baseline`. Returns a remark about
@@ -123,7 +104,7 @@ impl OldCode {
         let budget = Work::try_from(budget.as_nanos()).unwrap_or(Work::MAX);
         let mut search =
             Search { tests: &self.tests, wanted, budget, spent: vec![0; self.tests.len()], current: 0, human };
-        let is_complete = self.play(plan, true, interrupted, &mut search)?;
+        let end = self.program.play(plan, self.spec(plan), true, interrupted, &mut search)?;
         search.human.bar().finish_and_clear();
 
         let mut remarks = Vec::new();
@@ -140,7 +121,7 @@ impl OldCode {
             baseline.program.known_in_test.push((problem.clone(), path));
             baseline.program.known_problems.insert(problem);
         }
-        Ok(is_complete.then_some(remarks))
+        Ok((end != End::Interrupted).then_some(remarks))
     }
 
     /// Returns none if it has none of the tests that have shown the problem.
@@ -167,30 +148,13 @@ impl OldCode {
     }
 
     fn spec(&self, plan: &Plan) -> CampaignSpec {
-        CampaignSpec { tests: self.tests.clone(), config: plan.config_of(&self.subject), ..plan.campaign() }
+        let config = plan.config_of(self.program.in_go().unwrap_or(&plan.subject));
+        CampaignSpec { tests: self.tests.clone(), config, ..plan.campaign() }
     }
+}
 
-    /// In a search, the listener chooses the runs. Returns false after Ctrl-C.
-    fn play(
-        &self,
-        plan: &Plan,
-        is_search: bool,
-        interrupted: &Arc<AtomicBool>,
-        listener: &mut dyn Listener,
-    ) -> Result<bool, Failed> {
-        let spec = self.spec(plan);
-        let mut progress = Progress::new(&spec);
-        progress.repeats_first = false;
-        let traces = TraceFolder::create(TraceOptions { keep: Keep::Nothing, ..plan.storage.traces.clone() });
-        let controls =
-            Controls { interrupted: interrupted.clone(), traces: Arc::new(traces.map_err(Failed::trouble)?) };
-        // Many pushes are compared with the same commit.
-        let cache = self.subject.cache(&spec.config, spec.seed, false);
-        let options =
-            Options { has_budget: is_search, builder: self.subject.builder(None), cache, ..Options::default() };
-        run_with(spec, progress, controls, options, listener).map_err(Failed::trouble)?;
-        Ok(!interrupted.load(Ordering::Relaxed))
-    }
+fn warn_of_no_comparison(revision: &str, reason: &str) {
+    output::warning(&format!("{revision} {reason}, so nothing is compared, and every error counts"));
 }
 
 fn display(plan: &Plan, runs: Option<u64>) -> Human {

@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-#[cfg(feature = "go")]
 use super::against::OldCode;
 use super::plan::Plan;
 use crate::gate::{BaselineError, Collector, Comparison, Detailed, Thresholds, check, compare_detailed};
@@ -25,7 +24,6 @@ pub(crate) const HERE: &str = "this campaign";
 pub(crate) struct Gate {
     baseline: Option<(Detailed, String)>,
     /// The revision of `--against`, until its runs have become the baseline.
-    #[cfg(feature = "go")]
     old_code: Option<OldCode>,
     /// What the search of that revision has found.
     remarks: Vec<String>,
@@ -40,9 +38,9 @@ impl Gate {
     /// there is nothing to compare or save.
     pub(crate) fn open(plan: &Plan, manifest: &Manifest) -> Result<Option<Gate>, Failed> {
         let args = &plan.output.gate;
-        if args.against.is_some() && !plan.subject.is_in_go() {
+        if args.against.is_some() && plan.subject.sources().is_none() {
             return Err(Failed::usage(
-                "--against is for a solution in Go, and there is none here; for Rust, use --baseline",
+                "--against needs the sources of a solution: run it in your crate or in your labs in Go, or use --baseline",
             ));
         }
         if args.baseline.is_none() && args.against.is_none() && args.save_baseline.is_none() {
@@ -69,7 +67,6 @@ impl Gate {
         }
         Ok(Some(Gate {
             baseline,
-            #[cfg(feature = "go")]
             old_code: args.against.as_ref().map(|revision| OldCode::open(revision, plan)).transpose()?.flatten(),
             remarks: Vec::new(),
             allows_known: args.allows_known(),
@@ -84,7 +81,6 @@ impl Gate {
     }
 
     /// Plays the runs of the revision of `--against`, and searches it for the problems that only the campaign has.
-    #[cfg(feature = "go")]
     fn run_old_code(&mut self, plan: &Plan, interrupted: &Arc<AtomicBool>) -> Result<(), Failed> {
         let Some(old) = self.old_code.take() else { return Ok(()) };
         let played = self.detailed(plan);
@@ -99,11 +95,6 @@ impl Gate {
         let Some(remarks) = old.search(plan, new, &played, &mut baseline, interrupted)? else { return Ok(()) };
         self.remarks = remarks;
         self.baseline = Some((baseline, old.revision));
-        Ok(())
-    }
-
-    #[cfg(not(feature = "go"))]
-    fn run_old_code(&mut self, _: &Plan, _: &Arc<AtomicBool>) -> Result<(), Failed> {
         Ok(())
     }
 

@@ -18,9 +18,9 @@
 //! | `probed` | The programs that answer a question about one of its runs |
 //! | `experiment` | Its failed tests of services, with the reference Raft |
 //! | `gate`, `against` | Its baseline; the runs of another commit as a baseline |
+//! | `old_program` | Builds that commit, and plays its runs |
 
 pub(crate) mod again;
-#[cfg(feature = "go")]
 mod against;
 #[cfg(feature = "go")]
 pub(crate) mod builds;
@@ -34,6 +34,7 @@ pub(crate) mod go_version;
 pub(crate) mod locate;
 pub(crate) mod memory;
 mod new_go;
+pub(crate) mod old_program;
 pub(crate) mod plan;
 #[cfg(feature = "go")]
 pub(crate) mod probed;

@@ -42,6 +42,13 @@ pub(crate) struct Own<'a> {
     pub(crate) is_raftlab: bool,
 }
 
+impl Own<'_> {
+    /// Other programs can use `main_of_raftlab` for a solution of their own, so the name in `src/main.rs` decides.
+    pub(crate) fn is_reference(self) -> bool {
+        self.is_raftlab && self.name == "the reference"
+    }
+}
+
 /// The implementation under test.
 pub(crate) struct Subject {
     pub(crate) name: String,
@@ -103,7 +110,10 @@ impl Subject {
             None if args.reference_raft => Err(Failed::usage(
                 "--reference-raft is for the services of a Go solution, and there is none here: name its folder with --go",
             )),
-            None => Ok(Subject { is_reference: is_raftlab, ..Subject::new(name.to_owned(), implementation.clone()) }),
+            None => Ok(Subject {
+                is_reference: own.is_reference(),
+                ..Subject::new(name.to_owned(), implementation.clone())
+            }),
         }
     }
 
@@ -114,7 +124,6 @@ impl Subject {
     }
 
     /// Returns another version of the solution, whose Raft is in `package`, with the same Go and the same choice of Raft.
-    #[cfg(feature = "go")]
     pub(super) fn version_in(&self, package: &Path) -> Option<Subject> {
         let solution = Solution::find(package)?;
         // The search also looks around the folder.
@@ -159,7 +168,7 @@ impl Subject {
 
     /// Returns a sentence that keeps users from taking the reference's results for their own.
     pub(crate) fn reference_note(&self) -> Option<&'static str> {
-        self.is_reference.then_some("This has tested the reference, which is raftlab's own solution.")
+        self.is_reference.then_some("raftlab has tested the reference, which is its own solution.")
     }
 
     pub(crate) fn say_if_reference(&self) {
@@ -226,11 +235,9 @@ impl Subject {
     pub(crate) fn warn_of_untraced_prints(&self) {
         let Some(package) = self.package() else { return };
         let Some(prints) = untraced_prints(&package.sources()) else { return };
-        let has_library = package.folder.join("src/lib.rs").is_file();
-        let root = if has_library && !prints.place.starts_with("src/main.rs") { "src/lib.rs" } else { "src/main.rs" };
         crate::workflow::output::warning(&format!(
-            "traces lack your prints, such as that at {}. To send them there, add this line to {root}, above its first `mod` or `use`:",
-            prints.place
+            "traces lack your prints, such as that at {}. To send them there, add this line to {}, above its first `mod` or `use`:",
+            prints.place, prints.root
         ));
         crate::workflow::output::say(&format!("    {}", prints.remedy));
     }

@@ -6,8 +6,10 @@
 //! | `metadata` | What cargo knows about the crate, and which of its programs is the solution |
 //! | `build` | Compiles that program |
 //! | `program` | Starts it |
+//! | `revision` | Builds another commit of the crate with the same compiled raftlab |
 
 pub(crate) mod build;
 pub(crate) mod find;
 pub(crate) mod metadata;
 pub(crate) mod program;
+pub(crate) mod revision;

@@ -4,7 +4,7 @@
 //!
 //! | Entry | Contents | How raftlab knows it |
 //! |---|---|---|
-//! | `HASH/` | The builds of one solution in Go, or the results of one of its programs | The mark of `owned` |
+//! | `HASH/` | The builds of one solution, the results of one of its programs, or the files of a commit | The mark of `owned` |
 //! | `VERSION/` | The compiled libraries for grading | The same |
 //! | `raftlab-native/` | Native code, with notes about it. Each of its files is an entry. | The same |
 //! | `HASH.campaigns` | The recent campaigns of a solution | Its content |
@@ -12,7 +12,6 @@
 //! Earlier releases left no mark. Their folders have an empty lock file, or a build. They kept native code in
 //! `native/modules/wasmtime-…`, and an empty `HASH.optimised` for some programs.
 #![expect(clippy::disallowed_types, reason = "files have real times, which no run sees")]
-#![cfg_attr(not(feature = "go"), expect(dead_code, reason = "without Go, nothing fills the cache"))]
 
 use std::fs::{self, File};
 use std::io;
@@ -65,6 +64,7 @@ impl Lease {
     }
 
     /// Begins to use a further folder, while the command has a lease for its build. Returns none if it cannot be used.
+    #[cfg(feature = "go")]
     pub(crate) fn beside_build(entry: &Path) -> Option<Lease> {
         let cache = entry.parent().filter(|_| limit().is_ok_and(|limit| limit > 0))?.to_owned();
         let (in_use, began) = (mark_in_use(&cache, entry).ok()?, SystemTime::now());

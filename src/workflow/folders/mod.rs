@@ -17,7 +17,6 @@ mod git;
 pub(crate) mod history;
 pub(crate) mod outputs;
 pub(crate) mod problems;
-#[cfg(feature = "go")]
 pub(crate) mod revision;
 pub(crate) mod runs;
 
@@ -79,7 +78,7 @@ fn relative(from: &Path, to: &Path) -> Option<PathBuf> {
     Some(to)
 }
 
-fn hash_of(bytes: &[u8]) -> String {
+pub(crate) fn hash_of(bytes: &[u8]) -> String {
     let mut digest = Digest::EMPTY;
     digest.bytes(bytes);
     digest.to_string()

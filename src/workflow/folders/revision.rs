@@ -12,6 +12,8 @@ use crate::workflow::error::Failed;
 pub(crate) struct Checkout {
     /// The folder that corresponds to the one in the work tree. The commit need not have it.
     pub(crate) folder: PathBuf,
+    /// The folder with all files of the commit.
+    pub(crate) top: PathBuf,
     _lease: Lease,
 }
 
@@ -29,7 +31,7 @@ pub(crate) fn check_out(revision: &str, folder: &Path) -> Result<Checkout, Faile
         |error| Failed::trouble(format!("cannot copy the files of {revision} to {}: {error}", entry.display()));
     let files = export(&commit, top, &entry).map_err(cannot)?;
     let below = git(folder, &["rev-parse", "--show-prefix"], None).map_err(cannot)?;
-    Ok(Checkout { folder: files.join(below), _lease: lease })
+    Ok(Checkout { folder: files.join(below), top: files, _lease: lease })
 }
 
 fn commit_of(revision: &str, top: &Path) -> Option<String> {
