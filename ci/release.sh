@@ -23,6 +23,12 @@ for shell in bash zsh fish; do
     "$program" completions "$shell" > "$packed/$name/completions/raftlab.$shell"
 done
 
+# `raftlab new` reads this file, so that crates do not depend on a folder of this machine.
+"$program" new "$packed/sample" 2>/dev/null
+grep '^raftlab = { git' "$packed/sample/Cargo.toml" >"$packed/$name/raftlab-$version.origin" ||
+    echo "warning: users will have to name raftlab's repository in each new crate." \
+        "To avoid that, build in a clone without changes, whose remote 'origin' has its commit." >&2
+
 cd "$packed"
 case $target in
 *windows*) archive=$name.zip && python3 -m zipfile -c "$folder/$archive" "$name" ;;

@@ -1,6 +1,7 @@
 """Packs a program into a Python wheel, so that `pip install raftlab` puts it in the PATH.
 
 Usage: wheel.py PROGRAM VERSION TARGET FOLDER
+The file that ci/release.sh writes beside PROGRAM goes with it.
 Prints the name of the wheel. Its format: https://packaging.python.org/specifications/binary-distribution-format
 """
 
@@ -44,6 +45,8 @@ def main(program, version, target, folder):
         f"{info}/METADATA": metadata.encode() + (repository / "README.md").read_bytes(),
         f"{info}/WHEEL": f"Wheel-Version: 1.0\nGenerator: raftlab\nRoot-Is-Purelib: false\n{tags}".encode(),
     }
+    origin = program.with_name(f"raftlab-{version}.origin")
+    files[f"raftlab-{version}.data/scripts/{origin.name}"] = origin.read_bytes() if origin.exists() else b""
     for licence in repository.glob("LICENSE-*"):
         files[f"{info}/{licence.name}"] = licence.read_bytes()
     record = f"{info}/RECORD"

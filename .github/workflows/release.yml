@@ -31,6 +31,9 @@ jobs:
         shell: bash
     steps:
       - uses: actions/checkout@v7
+        with:
+          # A release only records its commit if a branch of the remote is known to contain it.
+          fetch-depth: 0
       - run: rustup toolchain install stable --profile minimal --component llvm-tools --target ${{ matrix.target }}
       - if: contains(matrix.target, 'musl')
         run: sudo apt-get update && sudo apt-get install -y musl-tools

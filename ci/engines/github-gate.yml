@@ -1,15 +1,13 @@
-# Fails a push that adds a problem, or makes a figure worse. Its pull request shows the same result.
+# Fails a push that adds a problem to a solution in Go, or makes a figure worse. Its pull request shows the same result.
 #
 # Copy this file to .github/workflows, and set the values under `env`.
 #
-# In Go, a branch is compared with the commit at which it has left the default branch. That branch itself is compared with its
+# A branch is compared with the commit at which it has left the default branch. That branch itself is compared with its
 # last push. On your machine, this does the same:
 #
 #     raftlab test 3A 3B 3C 3D --with-x-tests --against main
 #
-# In Rust, save a baseline in FOLDER, and commit it. Repeat this to accept a change:
-#
-#     cargo run --release -- test 2A 2B 2C 2D --with-x-tests -n 20 --save-baseline raft-baseline.json
+# For Rust, `raftlab new` writes a workflow: labs/skeleton/.github/workflows/gate.yml.
 name: gate
 
 on:
@@ -20,15 +18,11 @@ permissions:
   contents: read
 
 env:
-  # `go` or `rust`.
-  WRITTEN_IN: go
   # The folder of the solution or the adapter.
   FOLDER: .
-  # In Rust, and until the 2023 edition, Raft is 2A to 2D.
+  # Until the 2023 edition, Raft is 2A to 2D.
   PARTS: 3A 3B 3C 3D
-  # Only for Rust.
-  ITERATIONS: "20"
-  # Only for Go: the repository and the commit of raftlab, and any version of Go that it supports.
+  # The repository and the commit of raftlab, and any version of Go that it supports.
   RAFTLAB: https://github.com/OWNER/raftlab
   RAFTLAB_COMMIT: COMMIT
   GO: "1.27"
@@ -43,41 +37,36 @@ jobs:
           fetch-depth: 0
       - run: rustup toolchain install stable --profile minimal
       - uses: actions/setup-go@v7
-        if: env.WRITTEN_IN == 'go'
         id: go
         with:
           go-version: ${{ env.GO }}
           cache: false
       - uses: actions/cache/restore@v5
-        if: env.WRITTEN_IN == 'go'
         id: cache
         with:
           key: raftlab-${{ runner.os }}-${{ env.RAFTLAB_COMMIT }}
           path: ~/raftlab
-      - if: env.WRITTEN_IN == 'go' && steps.cache.outputs.cache-hit != 'true'
+      - if: steps.cache.outputs.cache-hit != 'true'
         run: cargo +stable install --locked --git "$RAFTLAB" --rev "$RAFTLAB_COMMIT" --features go --root ~/raftlab raftlab
       # The usual action saves nothing if the gate fails.
       - uses: actions/cache/save@v5
-        if: env.WRITTEN_IN == 'go' && steps.cache.outputs.cache-hit != 'true'
+        if: steps.cache.outputs.cache-hit != 'true'
         with:
           key: ${{ steps.cache.outputs.cache-primary-key }}
           path: ~/raftlab
       # raftlab prepares each version of Go for a minute, and keeps the result in Go's cache.
       - uses: actions/cache/restore@v5
-        if: env.WRITTEN_IN == 'go'
         id: prepared
         with:
           key: raftlab-go-${{ runner.os }}-${{ env.RAFTLAB_COMMIT }}-${{ steps.go.outputs.go-version }}
           path: ~/.cache/go-build
       # The pushes to a branch are compared with the same commit, whose results are in raftlab's cache.
       - uses: actions/cache@v5
-        if: env.WRITTEN_IN == 'go'
         with:
           key: raftlab-results-${{ github.sha }}
           restore-keys: raftlab-results-
           path: ~/.cache/raftlab
       - name: Compare with the earlier code
-        if: env.WRITTEN_IN == 'go'
         id: gate
         env:
           RAFTLAB_CACHE_LIMIT: 200MiB
@@ -103,13 +92,6 @@ jobs:
         with:
           key: ${{ steps.prepared.outputs.cache-primary-key }}
           path: ~/.cache/go-build
-      - name: Compare with the baseline
-        if: env.WRITTEN_IN == 'rust'
-        run: |
-          cd "$FOLDER"
-          read -ra parts <<<"$PARTS"
-          cargo run --release -- test "${parts[@]}" --with-x-tests -n "$ITERATIONS" --baseline raft-baseline.json --allow-known \
-            --traces failed --out "$RUNNER_TEMP/campaign" --github
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

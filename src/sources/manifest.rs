@@ -42,11 +42,16 @@ pub enum Raftlab {
 
 /// Returns a minimal but complete manifest for a package called `name`, with its dependencies.
 pub fn package_manifest(name: &str, raftlab: &Raftlab) -> String {
+    manifest_with(name, raftlab.dependency())
+}
+
+/// Like [`package_manifest`], with this line for the dependency on raftlab.
+pub(crate) fn manifest_with(name: &str, raftlab: String) -> String {
     let rust = env!("CARGO_PKG_RUST_VERSION");
     let mut text = format!("[package]\nname = \"{name}\"\nversion = \"0.1.0\"\nedition = \"2024\"\n");
     let _ = write!(text, "rust-version = \"{rust}\"\npublish = false\n\n[dependencies]\n");
     let mut lines = DEPENDENCIES.map(|(name, options)| dependency(name, options)).to_vec();
-    lines.push(raftlab.dependency());
+    lines.push(raftlab);
     lines.sort_unstable();
     lines.iter().for_each(|line| text.push_str(line));
     text
@@ -92,7 +97,7 @@ impl Raftlab {
         if is_clone { Raftlab::Folder(folder.to_owned()) } else { Raftlab::Published }
     }
 
-    fn dependency(&self) -> String {
+    pub(crate) fn dependency(&self) -> String {
         match self {
             Raftlab::Published => format!("raftlab = \"{}\"\n", env!("CARGO_PKG_VERSION")),
             Raftlab::Folder(folder) => {

@@ -45,7 +45,7 @@ mod walk;
 pub(crate) use cargo::cargo;
 pub use line::Line;
 pub use listing::Listing;
-pub(crate) use manifest::OVERRIDES;
+pub(crate) use manifest::{OVERRIDES, manifest_with};
 pub use manifest::{PROFILE, Raftlab, dependencies, is_dependency, package_manifest};
 pub use package::{Package, Source};
 pub(crate) use prints::untraced_prints;

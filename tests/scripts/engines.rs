@@ -431,21 +431,6 @@ exit "${CODE:-0}"
     }
 
     #[test]
-    fn gate_only_fails_after_a_regression() {
-        let step = command(&yaml("engines/github-gate.yml")[0]["jobs"]["gate"], "--baseline");
-        let mut bench = Bench::impostor("forgets-votes");
-        bench.write("step", &step.replace("cargo run --release --", "$PROGRAM"));
-        bench.shell("$PROGRAM test initial-election -n 2 --save-baseline raft-baseline.json").says(1, &[]);
-        for (implementation, code) in [("forgets-votes", 0), ("silent", 1)] {
-            bench.becomes(implementation);
-            let settings = format!("RUNNER_TEMP={implementation} FOLDER=. PARTS=initial-election ITERATIONS=2");
-            bench
-                .shell(&format!("{settings} GITHUB_STEP_SUMMARY=page bash -e step"))
-                .says(code, &["raft-baseline.json"]);
-        }
-    }
-
-    #[test]
     fn gate_in_go_runs_the_command_of_the_readme_with_the_right_commit() {
         let readme = "test 3A 3B 3C 3D --with-x-tests --against";
         assert!(include_str!("../../README.md").contains(readme));

@@ -17,8 +17,8 @@ pub(in crate::cli) struct NewArgs {
     #[arg(value_name = "DIR")]
     pub(in crate::cli) folder: PathBuf,
 
-    /// Depend on the raftlab in this folder. The default is the clone that this program was built from. If that is
-    /// gone, give this option.
+    /// Depend on the raftlab in this folder. The default is the Git commit that this program was built from, if
+    /// that is known, or else its clone.
     #[arg(long, value_name = "PATH")]
     pub(in crate::cli) raftlab: Option<PathBuf>,
 

@@ -1,6 +1,7 @@
 //! The manifest of a new crate: its package, its dependencies, and convenient settings.
 
-use crate::sources::{OVERRIDES, Raftlab, package_manifest};
+use crate::sources::{OVERRIDES, manifest_with};
+use crate::workflow::student_crate::origin::Origin;
 
 const SETTINGS: &str = r#"
 # This crate is its own workspace, even inside another crate's folder.
@@ -22,12 +23,15 @@ opt-level = 2
 debug = "line-tables-only"
 # An index below 0 is a mistake, so it must cause a panic.
 overflow-checks = true
+# After an edit, only the changed parts are compiled again.
+incremental = true
 
-# Libraries compile faster without debug information.
+# Libraries compile faster without these two.
 [profile.release.package."*"]
 debug = false
+incremental = false
 "#;
 
-pub(super) fn manifest(name: &str, raftlab: &Raftlab) -> String {
-    package_manifest(name, raftlab) + SETTINGS + OVERRIDES
+pub(super) fn manifest(name: &str, origin: &Origin) -> String {
+    manifest_with(name, origin.dependency()) + SETTINGS + OVERRIDES
 }

@@ -71,7 +71,7 @@ fn export(commit: &str, top: &Path, entry: &Path) -> io::Result<PathBuf> {
 }
 
 /// Runs Git, which can also read the `objects` of another repository.
-fn git(folder: &Path, arguments: &[&str], objects: Option<&Path>) -> io::Result<String> {
+pub(crate) fn git(folder: &Path, arguments: &[&str], objects: Option<&Path>) -> io::Result<String> {
     let mut command = Command::new("git");
     command.args(arguments).current_dir(folder).env("GIT_NO_LAZY_FETCH", "1");
     // In a hook, these would lead to the user's own files.

@@ -12,6 +12,9 @@ macro_rules! files {
 /// Settings that every new crate gets.
 const SETTINGS: [(&str, &str); 3] = files!("skeleton": ".gitignore", "clippy.toml", "rustfmt.toml");
 
+/// The gate for GitHub, which adapters get, too.
+pub(crate) const WORKFLOW: [(&str, &str); 1] = files!("skeleton": ".github/workflows/gate.yml");
+
 const SKELETON: [(&str, &str); 33] = files!("skeleton":
     "README.md",
     "src/controller/balance.rs",
@@ -125,7 +128,7 @@ mod tests {
 
     #[test]
     fn every_file_is_listed() {
-        expect_all_of("skeleton", &skeleton());
+        expect_all_of("skeleton", &[&skeleton()[..], &WORKFLOW].concat());
         expect_all_of("reference", &REFERENCE);
     }
 }

@@ -9,17 +9,6 @@ use super::super::error::Failed;
 use super::super::output;
 use crate::sources::Raftlab;
 
-/// Returns the `Cargo.lock` of raftlab's folder. It gives the new crate the library versions that raftlab was tested
-/// with. cargo removes the entries that the crate does not need. There is none for the published raftlab, because it
-/// would have to contain its own checksum.
-pub(crate) fn lock(raftlab: &Raftlab) -> Option<String> {
-    match raftlab {
-        Raftlab::Published => None,
-        // If the file is missing, cargo chooses the versions.
-        Raftlab::Folder(folder) => fs::read_to_string(folder.join("Cargo.lock")).ok(),
-    }
-}
-
 /// Checks that `folder` contains raftlab.
 pub(crate) fn folder(folder: &Path) -> Result<Raftlab, Failed> {
     let manifest = folder.join("Cargo.toml");
