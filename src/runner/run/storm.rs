@@ -4,11 +4,13 @@
 //! Each request adds to the excess of its link. Time and new commands, which explain requests, reduce it.
 
 use std::hash::BuildHasher as _;
+use std::rc::Rc;
 
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::outcome::Finding;
 use super::overtime::Overtime;
+use super::referee::HasError;
 use crate::base::{Instant, ServerId};
 use crate::cluster::RunLimit;
 use crate::fact::internal::Fact;
@@ -33,6 +35,10 @@ const STORM: u64 = 2_500 * REPEATED;
 
 /// A partition of some seconds fits into this.
 const OVERTIME: Overtime = Overtime::new(15_000);
+
+/// The same two for a run that has failed already, and whose verdict nobody needs.
+const SHORT_STORM: u64 = 1_000 * REPEATED;
+const SHORT_OVERTIME: Overtime = Overtime::new(100);
 
 /// Number of a link's last requests with which a new one is compared.
 const RECENT: usize = 4;
@@ -81,13 +87,16 @@ impl Link {
 
 pub(super) struct RequestStorm {
     sim: Sim,
+    /// Whether the course's verdict also matters in a run with an error.
+    predicts_go_test: bool,
+    has_error: Rc<HasError>,
     links: FxHashMap<(ServerId, ServerId), Link>,
     found: Option<(Finding, Overtime)>,
 }
 
 impl RequestStorm {
-    pub(super) fn new(sim: Sim) -> RequestStorm {
-        RequestStorm { sim, links: FxHashMap::default(), found: None }
+    pub(super) fn new(sim: Sim, predicts_go_test: bool) -> RequestStorm {
+        RequestStorm { has_error: sim.shared(), sim, predicts_go_test, links: FxHashMap::default(), found: None }
     }
 
     /// Returns the warning about the traffic, if there was a storm.
@@ -113,8 +122,10 @@ impl RequestStorm {
         let excess = self.links.entry((from.server, to)).or_default().add(at, bytes);
         let all =
             || self.links.iter().filter(|((sender, _), _)| *sender == from.server).map(|(_, link)| link.excess_at(at));
+        let needs_verdict = self.predicts_go_test || !self.has_error.0.get();
+        let (threshold, overtime) = if needs_verdict { (STORM, OVERTIME) } else { (SHORT_STORM, SHORT_OVERTIME) };
         // The finding names the worst link.
-        if all().sum::<u64>() >= STORM && all().all(|other| other <= excess) {
+        if all().sum::<u64>() >= threshold && all().all(|other| other <= excess) {
             let link = &self.links[&(from.server, to)];
             let storm = Fact::RequestStorm {
                 server: from,
@@ -125,7 +136,7 @@ impl RequestStorm {
             };
             let finding =
                 Finding { at: Some(at), servers: vec![from.server, to], ..Finding::new(REQUEST_STORM, vec![storm]) };
-            self.found = Some((finding, OVERTIME));
+            self.found = Some((finding, overtime));
         }
     }
 }
