@@ -10,6 +10,7 @@ pub(crate) mod junit;
 pub(crate) mod slowdowns;
 #[cfg(unix)]
 pub(crate) mod strangers;
+pub(crate) mod three_uses;
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -75,6 +76,11 @@ impl Bench {
     /// Creates a bench for a variant with raftlab's command line. The variants are an example, too.
     pub(crate) fn variant(name: &'static str) -> Bench {
         Bench::of(example("variants"), Some(("VARIANT", name)))
+    }
+
+    /// Creates a bench for the Raft in `tests/ticker`, which is an example, too.
+    pub(crate) fn ticker() -> Bench {
+        Bench::of(example("ticker"), None)
     }
 
     fn of(program: PathBuf, chosen: Option<(&'static str, &'static str)>) -> Bench {

@@ -3,9 +3,8 @@
 
 use super::Solution;
 use super::common::agreement::Reports;
+use super::common::three_uses::COMMIT;
 use super::going_back::with_rare_panic;
-
-const COMMIT: &str = "git add -A && git -c user.name=a -c user.email=a@example.com commit -qm a";
 
 /// The first two runs lack the panic.
 const TEST: &str = "test 3B/basic-agree -n 2";

@@ -29,6 +29,7 @@ mod sequences;
 mod services;
 mod several;
 mod steps;
+mod three_uses;
 mod toolchains;
 mod unfinished;
 mod verdict;

@@ -31,6 +31,8 @@ pub(crate) enum Flaw {
     /// Each retry has a new sequence number.
     RenumbersTries,
     StartsNoRaft,
+    /// Even the leader answers that it does not lead.
+    RefusesAll,
     /// The clerk answers reads of what it has written itself.
     RemembersWrites,
 }
@@ -57,6 +59,7 @@ services! {
     "kv-gives-up" => GivesUp,
     "kv-echoes-keys" => EchoesKeys,
     "kv-renumbers-tries" => RenumbersTries,
+    "kv-refuses-all" => RefusesAll,
     "kv-starts-no-raft" => StartsNoRaft,
     "kv-remembers-writes" => RemembersWrites,
 }

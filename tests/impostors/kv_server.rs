@@ -81,6 +81,9 @@ impl Server {
         if let (Flaw::ReadsItsOwnState, Deed::Get(key)) = (self.flaw, &ask.deed) {
             return Some(self.state.borrow().values.get(key).cloned().unwrap_or_default());
         }
+        if self.flaw == Flaw::RefusesAll {
+            return None;
+        }
         let command = postcard::to_stdvec(&ask).expect("plain data can be encoded");
         let started = self.raft.start(Command::from(&command[..]))?;
         if self.flaw == Flaw::AnswersAtOnce && !matches!(ask.deed, Deed::Get(_)) {

@@ -567,6 +567,9 @@ mod releases {
         let install = "python3 -m venv venv && venv/bin/pip install --quiet --no-index dist/*.whl";
         let installed = shell(&bench, &format!("{install} && venv/bin/raftlab -V"));
         assert_eq!(installed.text(), version, "{}", installed.stderr);
+        // The real program takes the place of the script, so that it finds the file beside it.
+        let manifest = shell(&bench, "cp $PROGRAM venv/bin && venv/bin/raftlab new mine && cat mine/Cargo.toml");
+        assert!(manifest.text().contains("\nraftlab = ") && !manifest.text().contains("path ="), "{manifest:?}");
     }
 
     /// Returns where `cargo binstall` looks for an archive, or for the program in it.

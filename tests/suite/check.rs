@@ -21,6 +21,7 @@ fn course_comes_first_and_the_answers_last() {
     assert_eq!(runs.len(), 300);
     let end = format!(
         "2X  Beyond the course  1 of 1 test passes\n\n\
+         raftlab has tested the reference, which is its own solution.\n\
          No errors. Each test has had at least 100 runs, so a rare failure may remain.\n\n\
          To search longer: {} test {} --until-new --seed random\n",
         env!("CARGO_BIN_EXE_raftlab"),
@@ -74,4 +75,16 @@ fn certain_failure_gets_three_runs_and_later_parts_none() {
     bench.run(&["shrink", "--time-budget", "1s"]).says(0, &["written to"]);
     bench.run(&["replay", "99"]).says(2, &["there is no problem 99"]);
     bench.run(&["check", "--until-failure"]).says(2, &["use `raftlab test`"]);
+}
+
+#[test]
+fn check_ends_a_hang_in_rust_and_test_goes_on() {
+    let bench = Bench::impostor("kv-refuses-all");
+    let failure = |command: &str| {
+        let ended = bench.shell(&format!("$PROGRAM {command} kv-basic -n 1 --verdict-only --message-format json"));
+        ended.json_of("run")[0]["failure"].clone()
+    };
+    let checked = failure("check");
+    assert_eq!([&checked["rule"], &failure("test")["rule"]], ["limit hang", "time limit"]);
+    bench.shell(&format!("{} --only lead", checked["replay"].as_str().unwrap())).says(1, &["limit hang"]);
 }

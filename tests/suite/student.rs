@@ -6,12 +6,13 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use diffy::patch_set::{FileOperation, ParseOptions, PatchSet};
 
 use crate::common;
+use crate::common::three_uses::path_with_raftlab;
 use crate::common::{Bench, Ended};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
@@ -29,13 +30,13 @@ const PARTS: [(&str, &str); 8] = [
 ];
 
 /// A new crate in its own folder.
-struct Crate {
+pub(crate) struct Crate {
     bench: Bench,
     name: &'static str,
 }
 
 impl Crate {
-    fn new(name: &'static str, options: &[&str]) -> Crate {
+    pub(crate) fn new(name: &'static str, options: &[&str]) -> Crate {
         let bench = Bench::new();
         let arguments = [&["new", name, "--raftlab", ROOT], options].concat();
         bench.run(&arguments).says(0, &[&format!("crate `{name}`"), &format!("cd {name}"), "test 2A"]);
@@ -43,14 +44,22 @@ impl Crate {
     }
 
     /// Saves the minutes in which cargo would optimise raftlab and its libraries. This only pays if the runs are few and short.
-    fn unoptimised(self) -> Crate {
+    pub(crate) fn unoptimised(self) -> Crate {
         fs::create_dir(self.bench.path(".cargo")).expect("it is new");
         self.bench.write(".cargo/config.toml", "profile.release.package.'*'.opt-level = 0");
         self
     }
 
     /// Runs a shell command in the crate's folder. There is no timeout, because the first command builds raftlab.
-    fn types(&self, line: &str) -> Ended {
+    pub(crate) fn types(&self, line: &str) -> Ended {
+        self.shell(line).output().expect("there is a shell").into()
+    }
+
+    pub(crate) fn path(&self, name: &str) -> PathBuf {
+        self.bench.path(self.name).join(name)
+    }
+
+    pub(crate) fn shell(&self, line: &str) -> Command {
         let mut shell = Command::new("sh");
         shell.args(["-c", line]).current_dir(self.bench.path(self.name)).stdin(Stdio::null());
         // The variables of the cargo that runs this test must not affect the command.
@@ -62,12 +71,14 @@ impl Crate {
         }
         // All crates share one target folder with `raftlab bugs`, so that raftlab is built only once.
         shell.env("CARGO_TARGET_DIR", common::cache().join("target")).envs(common::QUICKLY).env("NO_COLOR", "1");
-        shell.output().expect("there is a shell").into()
+        shell.env("PATH", path_with_raftlab()).env("RAFTLAB_CACHE", self.bench.path("cache"));
+        shell.env_remove("GITHUB_STEP_SUMMARY");
+        shell
     }
 
     /// Runs the crate with raftlab's command line.
-    fn raftlab(&self, arguments: &str) -> Ended {
-        self.types(&format!("cargo run --quiet --release -- {arguments}"))
+    pub(crate) fn raftlab(&self, arguments: &str) -> Ended {
+        self.types(&format!("raftlab {arguments}"))
     }
 
     /// Asserts that the code is formatted, and that clippy has no warnings.
@@ -180,7 +191,7 @@ fn every_command_works(student: &Crate) {
         .lines()
         .filter(|line| line.starts_with("    "))
         .map(str::trim)
-        .filter(|line| line.starts_with("cargo "))
+        .filter(|line| line.starts_with("cargo ") || line.starts_with("raftlab "))
         .collect();
     assert!(commands.len() > 2, "{commands:?}");
     for command in commands {
@@ -190,10 +201,11 @@ fn every_command_works(student: &Crate) {
         }
         let command = match command.split_once(" -n ") {
             // Long campaigns mostly repeat other tests, so this only checks that their parts exist.
-            Some((campaign, _)) => campaign.replace(" -- test ", " -- list "),
+            Some((campaign, _)) => campaign.replace(" test ", " list "),
             None => command.replace(" --open", ""),
         };
-        let shortened = if command.contains(" test ") && command.contains(" -- ") { " -n 1" } else { "" };
+        let shortened =
+            if command.starts_with("raftlab test ") || command.starts_with("raftlab check ") { " -n 1" } else { "" };
         student.types(&format!("{command}{shortened}")).says(0, &[]);
     }
 }
@@ -234,8 +246,8 @@ mod bad_input {
         let bench = Bench::new();
         fs::create_dir(bench.path("empty")).expect("it can be made");
         bench
-            .shell("cd empty && $PROGRAM new .")
-            .says(0, &["created .: crate `empty`", &format!("It depends on the raftlab in {ROOT}")]);
+            .shell(&format!("cd empty && $PROGRAM new . --raftlab '{ROOT}'"))
+            .says(0, &["created .: crate `empty`", &format!("It depends on the raftlab in {ROOT}"), "git = \"URL\""]);
         assert!(bench.path("empty/src/raft/mod.rs").is_file());
         let manifest = fs::read_to_string(bench.path("empty/Cargo.toml")).expect("it is there");
         assert!(manifest.contains(&format!("raftlab = {{ path = \"{ROOT}\" }}")), "{manifest}");

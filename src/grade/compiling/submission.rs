@@ -246,6 +246,15 @@ mod tests {
     }
 
     #[test]
+    fn origin_of_raftlab_does_not_matter() {
+        let [local, remote] = ["path = '/elsewhere'", "git = 'https://example.com/lab', rev = 'abc'"].map(|origin| {
+            let manifest = format!("[package]\nname = 'mine'\n[dependencies]\nraftlab = {{ {origin} }}");
+            read(&[("Cargo.toml", &manifest), ("src/main.rs", "")]).expect("the manifest is accepted")
+        });
+        assert_eq!(local, remote);
+    }
+
+    #[test]
     fn sources_are_found_in_common_layouts() {
         let crate_like =
             [("Cargo.toml", "[package]\nname = \"my-raft\"\nedition = \"2021\""), ("src/main.rs", "fn main() {}")];

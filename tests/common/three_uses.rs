@@ -1,0 +1,77 @@
+//! The three main uses on a user's own Raft: many runs, the gate, and a search of the traces. Both languages must behave alike.
+
+use std::fs;
+use std::path::PathBuf;
+
+use regex::Regex;
+
+use super::Ended;
+
+pub(crate) const COMMIT: &str = "git add -A && git -c user.name=a -c user.email=a@example.com commit -qm a";
+
+/// A file, a text in it, and its replacement.
+pub(crate) type Edit = [&'static str; 3];
+
+/// A correct Raft, and the ways to change it.
+pub(crate) struct OwnRaft<'a> {
+    pub(crate) folder: PathBuf,
+    /// Runs a line in that folder. `raftlab` is in its PATH.
+    pub(crate) shell: &'a dyn Fn(&str) -> Ended,
+    pub(crate) fast_heartbeats: Edit,
+    /// After the first election, the next one takes more than five seconds.
+    pub(crate) slow_reelection: Edit,
+    /// Each new leader prints `I have won`.
+    pub(crate) print: Edit,
+    /// A line that leaves nothing written, with the exit code and a message of raftlab after that.
+    pub(crate) erase: (&'a str, i32, &'a str),
+}
+
+/// Returns the PATH of a user who has installed raftlab.
+pub(crate) fn path_with_raftlab() -> String {
+    let program = PathBuf::from(env!("CARGO_BIN_EXE_raftlab"));
+    format!("{}:{}", program.parent().unwrap().display(), std::env::var("PATH").unwrap())
+}
+
+impl OwnRaft<'_> {
+    pub(crate) fn check(&self) {
+        let shell = self.shell;
+        shell(&format!("git init -qb main && {COMMIT}")).says(0, &[]);
+        let job = "raftlab test persist1 re-election --iterations 2";
+        let gate = format!("{job} --against main --search-budget 0s");
+        let passed = shell(job);
+        passed.says(0, &["4 runs passed, 0 failed", "limit 10\n", "limit 5000 ms\n"]);
+        assert!(!passed.stderr.contains("reference"), "{}", passed.stderr);
+        let worst = Regex::new(r"(?m)^  (\d+ ms): (raftlab replay .*)").unwrap().captures(&passed.stderr).unwrap();
+        let moment = shell(&worst[2]);
+        assert!(moment.text().contains(" elected after "), "{}: {}", &worst[0], moment.text());
+
+        self.edit(self.print);
+        shell(&gate).says(0, &["running the same seeds with main"]);
+        let found = shell("raftlab grep 'I have won'");
+        let line = Regex::new(r"\d{3}\.\d{6} INFO S\d\.\d T\d+ I have won").unwrap();
+        assert!(line.is_match(found.text()), "{found:?}");
+
+        self.edit(self.fast_heartbeats);
+        shell(job).says(1, &["limit 10: broken"]);
+        shell(&gate).says(1, &["heartbeat rate", "worse than main"]);
+
+        self.edit(self.slow_reelection);
+        shell(job).says(1, &["limit 5000 ms: broken"]);
+        shell(&gate).says(1, &["worse than main"]);
+
+        let (erase, code, message) = self.erase;
+        shell(erase).says(0, &[]);
+        for command in [job, &gate, "raftlab check re-election"] {
+            shell(command).says(code, &[message]);
+        }
+    }
+
+    /// Takes back all earlier edits, and makes this one.
+    fn edit(&self, [file, old, new]: Edit) {
+        (self.shell)("git checkout -q .").says(0, &[]);
+        let file = self.folder.join(file);
+        let text = fs::read_to_string(&file).unwrap();
+        assert!(text.contains(old), "{} lacks {old}", file.display());
+        fs::write(file, text.replace(old, new)).unwrap();
+    }
+}
