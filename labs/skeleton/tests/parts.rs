@@ -1,4 +1,4 @@
-//! The course's parts, a few times each: `cargo test --release`. `cargo run --release -- test 2A` plays
+//! The course's parts, a few times each: `cargo test --release`. `raftlab test 2A` plays
 //! them more often, and shows more.
 
 use std::process::Command;
