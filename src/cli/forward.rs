@@ -12,7 +12,7 @@ use crate::workflow::cargo::find::crate_here;
 use crate::workflow::cargo::metadata::Crate;
 use crate::workflow::cargo::program::Program;
 use crate::workflow::error::Failed;
-use crate::workflow::options::SubjectArgs;
+use crate::workflow::options::{MessageFormat, SubjectArgs};
 use crate::workflow::output;
 
 /// Returns if raftlab has to perform the command itself. Otherwise, the crate's program takes the place of this process.
@@ -22,15 +22,17 @@ pub(super) fn to_crate_here(command: &Command, arguments: &[OsString]) -> Result
     }
     let Some(folder) = crate_here() else { return Ok(()) };
     let mut messages = Messages::All;
+    let mut format = MessageFormat::Human;
     if let Command::Test(args) | Command::Check(args) = command {
         if repeats_other_solution(args)? {
             return Ok(());
         }
+        format = args.output.message_format;
         if args.output.quiet {
             messages = Messages::Errors;
         }
     }
-    Err(build(&folder, messages)?.take_over(arguments))
+    Err(build(&folder, messages)?.take_over(arguments, format))
 }
 
 /// Returns whether raftlab has just built this program, and has passed its command on to it.

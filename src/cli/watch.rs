@@ -21,6 +21,7 @@ use crate::workflow::cargo::find::crate_here;
 use crate::workflow::cargo::metadata::Crate;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::interrupt::stop_on_ctrl_c;
+use crate::workflow::options::MessageFormat;
 use crate::workflow::watch::process::{Message, Process, Task};
 use crate::workflow::watch::round;
 use crate::workflow::watch::saves::Saves;
@@ -43,10 +44,14 @@ pub(super) fn run(args: WatchArgs, arguments: &[OsString], own: Own<'_>) -> Resu
     let of_crate = of_crate.filter(|_| args.subject.go.is_none());
     if let Some(task) = Task::of_this_process() {
         colored::control::set_override(task.is_coloured);
-        return match of_crate.filter(|_| !forward::is_forwarded()) {
-            Some(folder) => Err(forward::build(&folder, Messages::Errors)?.take_over(arguments)),
-            None => round::play(super::resolve::resolve(args, own)?, task),
-        };
+        if let Some(folder) = of_crate.filter(|_| !forward::is_forwarded()) {
+            return Err(forward::build(&folder, Messages::Errors)?.take_over(arguments, MessageFormat::Json));
+        }
+        let plan = super::resolve::resolve(args, own)?;
+        if plan.subject.reference_note().is_some() {
+            return Err(Failed::usage("this folder no longer has a solution; restore its files"));
+        }
+        return round::play(plan, task);
     }
     // Under `cargo run`, each build replaces this program's file, and the system then no longer knows its path.
     let program = std::env::current_exe()

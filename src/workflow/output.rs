@@ -8,6 +8,9 @@ use super::error::{Exit, Failed};
 use crate::report::{terminal_width, without_commands, wrap};
 use crate::runner::write_whole;
 
+/// The variable with the descriptor of [`reserve_stdout_for`].
+pub(crate) const RESERVED_STDOUT: &str = "RAFTLAB_RESERVED_STDOUT";
+
 /// Prints a message.
 pub(crate) fn say(text: &str) {
     // If stderr is closed, the message is lost.
@@ -41,10 +44,16 @@ pub(crate) fn reserved_stdout() -> Box<dyn io::Write> {
     #[cfg(unix)]
     {
         use std::fs::File;
-        use std::os::fd::AsFd as _;
+        use std::os::fd::{AsFd as _, BorrowedFd};
         use std::sync::LazyLock;
 
         static RESERVED: LazyLock<io::Result<File>> = LazyLock::new(|| {
+            if let Some(number) = std::env::var(RESERVED_STDOUT).ok().and_then(|text| text.parse::<u16>().ok()) {
+                #[expect(unsafe_code, reason = "an inherited descriptor is only known by its number")]
+                // SAFETY: `reserve_stdout_for` has left it open for this process, in which nothing owns or closes it.
+                let inherited = unsafe { BorrowedFd::borrow_raw(number.into()) };
+                return Ok(inherited.try_clone_to_owned()?.into());
+            }
             let original = io::stdout().as_fd().try_clone_to_owned()?;
             rustix::stdio::dup2_stdout(io::stderr())?;
             Ok(original.into())
@@ -54,6 +63,16 @@ pub(crate) fn reserved_stdout() -> Box<dyn io::Write> {
         }
     }
     Box::new(io::stdout())
+}
+
+/// Does the same from the start of the program that is about to replace this process.
+#[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix passes on descriptors"))]
+pub(crate) fn reserve_stdout_for(command: &mut std::process::Command) {
+    #[cfg(unix)]
+    if let Ok(original) = rustix::io::dup(io::stdout()) {
+        let number = std::os::fd::IntoRawFd::into_raw_fd(original);
+        command.env(RESERVED_STDOUT, number.to_string()).stdout(io::stderr());
+    }
 }
 
 /// Converts the result of writing to stdout. A closed pipe is not an error: its reader needs no more output.

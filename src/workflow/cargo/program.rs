@@ -12,6 +12,8 @@ use super::metadata::{Crate, OR_REFERENCE};
 use crate::report::{TYPED_PROGRAM, typed_program};
 use crate::runner::wait;
 use crate::workflow::error::Failed;
+use crate::workflow::options::MessageFormat;
+use crate::workflow::output;
 
 /// How long a program may take to print its version.
 const PATIENCE: Duration = Duration::from_secs(30);
@@ -47,12 +49,18 @@ impl Program {
         let mut command = Command::new(&self.path);
         // The program finds its sources through the same variable as under `cargo run`.
         command.env("CARGO_MANIFEST_DIR", &self.folder).env(TYPED_PROGRAM, typed_program());
+        command.env_remove(output::RESERVED_STDOUT);
         command
     }
 
     /// Lets it take the place of this process. Only returns if that fails.
-    pub(crate) fn take_over(&self, arguments: &[OsString]) -> Failed {
-        cannot_start(&self.path, &replace_process(self.command().args(arguments)))
+    pub(crate) fn take_over(&self, arguments: &[OsString], format: MessageFormat) -> Failed {
+        let mut command = self.command();
+        // Its `main` can print before it calls raftlab. Another release may not look for the reserved stdout.
+        if format == MessageFormat::Json && self.version == env!("CARGO_PKG_VERSION") {
+            output::reserve_stdout_for(&mut command);
+        }
+        cannot_start(&self.path, &replace_process(command.args(arguments)))
     }
 }
 

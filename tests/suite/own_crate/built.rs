@@ -150,6 +150,7 @@ fn prints_reach_the_trace_and_change_neither_the_run_nor_json() {
     has_prints();
 
     edit(&own, ["src/main.rs", "#[macro_use] mod prints; ", ""]);
+    edit(&own, ["src/main.rs", "raftlab::cli::", "println!(\"before the runs\"); raftlab::cli::"]);
     let older = test("");
     older.says(0, &["MINE 4", "traces lack your prints, such as that at src/raft.rs:", "add this line to src/main.rs"]);
     assert_eq!(digest(&older), original);
@@ -196,6 +197,8 @@ fn watch_follows_the_saves() {
     watch.wait_for("raftlab replay 2A/initial-election");
     undo(&own, FAST_HEARTBEATS);
     watch.wait_for("FIXED too many heartbeats");
+    fs::remove_file(own.path("Cargo.toml")).unwrap();
+    watch.wait_for("no longer has a solution");
     watch.interrupt().says(130, &[]);
 }
 
