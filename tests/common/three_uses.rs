@@ -46,7 +46,9 @@ impl OwnRaft<'_> {
         assert!(moment.text().contains(" elected after "), "{}: {}", &worst[0], moment.text());
 
         self.edit(self.print);
-        shell(&gate).says(0, &["running the same seeds with main"]);
+        let compared = shell(&format!("{gate} --message-format json"));
+        compared.says(0, &["running the same seeds with main"]);
+        assert_eq!(compared.json_of("comparison")[0]["pairs"], 4);
         let found = shell("raftlab grep 'I have won'");
         let line = Regex::new(r"\d{3}\.\d{6} INFO S\d\.\d T\d+ I have won").unwrap();
         assert!(line.is_match(found.text()), "{found:?}");
@@ -60,7 +62,8 @@ impl OwnRaft<'_> {
         shell(&gate).says(1, &["worse than main"]);
 
         let (erase, code, message) = self.erase;
-        shell(erase).says(0, &[]);
+        // An empty solution must not even pass against itself.
+        shell(&format!("{erase} && {COMMIT}")).says(0, &[]);
         for command in [job, &gate, "raftlab check re-election"] {
             shell(command).says(code, &[message]);
         }

@@ -9,7 +9,7 @@ use super::against::OldCode;
 use super::plan::Plan;
 use crate::gate::{BaselineError, Collector, Comparison, Detailed, Thresholds, check, compare_detailed};
 use crate::oracle::RuleSet;
-use crate::runner::internal::{Manifest, Rules, RunResult, StoredCampaign};
+use crate::runner::internal::{Manifest, NOT_WRITTEN, Rules, RunResult, StoredCampaign};
 use crate::sources::UsedFiles;
 use crate::workflow::error::Failed;
 use crate::workflow::output;
@@ -31,6 +31,8 @@ pub(crate) struct Gate {
     thresholds: Thresholds,
     save: Option<PathBuf>,
     played: Collector,
+    /// Whether each run so far has ended at a `todo!`.
+    is_unwritten: bool,
 }
 
 impl Gate {
@@ -73,16 +75,26 @@ impl Gate {
             thresholds,
             save: args.save_baseline.clone(),
             played: Collector::new(manifest.clone()),
+            is_unwritten: true,
         }))
     }
 
     pub(crate) fn add(&mut self, result: &RunResult) {
         self.played.add_run(result);
+        self.is_unwritten &= result.run.outcome.finding().is_some_and(|finding| finding.rule == NOT_WRITTEN);
     }
 
     /// Plays the runs of the revision of `--against`, and searches it for the problems that only the campaign has.
     fn run_old_code(&mut self, plan: &Plan, interrupted: &Arc<AtomicBool>) -> Result<(), Failed> {
         let Some(old) = self.old_code.take() else { return Ok(()) };
+        // Go refuses an empty solution before its first run.
+        if self.is_unwritten && !plan.subject.is_in_go() {
+            output::warning(&format!(
+                "not compared with {}: each run ends at code that is not written yet",
+                old.revision
+            ));
+            return Ok(());
+        }
         let played = self.detailed(plan);
         if old.has_code(&played.program.code) {
             self.remarks.push(format!("{} has the same code, so it has the same runs", old.revision));
