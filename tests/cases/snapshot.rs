@@ -10,7 +10,7 @@ use crate::ROOT;
 const UPDATE: &str = "UPDATE_SNAPSHOTS";
 
 /// What depends on the machine, on real time, or on details of the simulation, and what stands in its place.
-const VARIABLE: [(&str, &str); 11] = [
+const VARIABLE: [(&str, &str); 12] = [
     // Before the title, a cold cache reports its builds.
     (r"(?s)\A.*?, 1\s+worker\n", ""),
     (r"(?s)\A.*?\n(error: the solution does not compile)", "$1"),
@@ -19,6 +19,8 @@ const VARIABLE: [(&str, &str); 11] = [
     (r"(?s)\A.*\nA new problem after \d+ runs?", "A new problem"),
     // A slow machine has time for fewer runs with the reference Raft.
     (r"correct Raft \((1 of 1|2 of 2|3 of 3)\)", "correct Raft (ALL RUNS)"),
+    // These commands consist of seeds and times. `tests/suite/worst_runs.rs` runs them.
+    (r"(?m)^  \d+ (in a second|ms): .* replay .*\n", ""),
     (r"\S*/raftlab ", "raftlab "),
     (r"go1\.\d+\.\d+", "GO"),
     (r"0x[0-9a-f]+|digest [0-9a-f]+", "HEX"),
