@@ -45,8 +45,8 @@ pub(crate) fn build(current: &Crate, checkout: &Checkout) -> Result<BuiltRevisio
     let cannot = |error: io::Error| Failed::trouble(format!("cannot prepare a build in {}: {error}", entry.display()));
     let _lock = owned::lock(&entry.join("lock")).map_err(cannot)?;
     let top = entry.join("sources");
-    let mut settings = Settings::of(current).map_err(cannot)?;
-    copy(&checkout.top, &top, &mut settings).map_err(cannot)?;
+    let settings = Settings::of(current).map_err(cannot)?;
+    copy(&checkout.top, &top, &settings).map_err(cannot)?;
 
     let below = checkout.folder.strip_prefix(&checkout.top).expect("the folder is a part of the checkout");
     let old = Crate::open(&top.join(below))?;
@@ -57,9 +57,8 @@ pub(crate) fn build(current: &Crate, checkout: &Checkout) -> Result<BuiltRevisio
         ));
     }
     let lock_file = old.workspace.join(LOCK_FILE);
-    let lacks_versions = settings.has_replaced_raftlab || !lock_file.exists();
     let is_in_copy = old.workspace.starts_with(&top);
-    if lacks_versions
+    if !lock_file.exists()
         && is_in_copy
         && let Ok(versions) = fs::read(current.workspace.join(LOCK_FILE))
     {
@@ -76,7 +75,7 @@ pub(crate) fn build(current: &Crate, checkout: &Checkout) -> Result<BuiltRevisio
 }
 
 /// Replaces the folder `to` by a copy with adapted manifests. Its files are new, so cargo compiles them.
-fn copy(from: &Path, to: &Path, settings: &mut Settings) -> io::Result<()> {
+fn copy(from: &Path, to: &Path, settings: &Settings) -> io::Result<()> {
     owned::remove_marked(to)?;
     owned::take_marked(to)?;
     for name in owned::files_below(from, Path::new("")) {
@@ -110,8 +109,6 @@ struct Settings {
     raftlab: Value,
     folder: PathBuf,
     profiles: Value,
-    /// Whether the commit has depended on another raftlab, to which its lock file belongs.
-    has_replaced_raftlab: bool,
 }
 
 impl Settings {
@@ -126,11 +123,10 @@ impl Settings {
             raftlab: raftlab.cloned().ok_or_else(|| io::Error::other("the crate does not depend on raftlab"))?,
             folder: folder.clone(),
             profiles: workspace.get("profile").cloned().unwrap_or_else(|| Table::new().into()),
-            has_replaced_raftlab: false,
         })
     }
 
-    fn adapt(&mut self, manifest: &mut Table) {
+    fn adapt(&self, manifest: &mut Table) {
         // Cargo only reads those of the workspace's manifest.
         manifest.insert("profile".to_owned(), self.profiles.clone());
         self.adapt_section(manifest);
@@ -144,7 +140,7 @@ impl Settings {
         }
     }
 
-    fn adapt_section(&mut self, section: &mut Table) {
+    fn adapt_section(&self, section: &mut Table) {
         if let Some(Value::Table(package)) = section.get_mut("package")
             && let Value::String(version) = package.entry("version").or_insert("0.0.0".into())
         {
@@ -155,7 +151,6 @@ impl Settings {
             let Some(Value::Table(entries)) = section.get_mut(kind) else { continue };
             for (_, entry) in entries.iter_mut().filter(|(name, entry)| is_raftlab(name, entry) && !is_inherited(entry))
             {
-                self.has_replaced_raftlab |= *entry != self.raftlab;
                 *entry = self.raftlab.clone();
                 if let Some(Value::String(path)) = entry.get_mut("path") {
                     *path = self.folder.join(&*path).display().to_string();
@@ -193,16 +188,14 @@ mod tests {
                  [workspace]\npackage.version = '1.0.0+against'\ndependencies.raftlab.path = '/my/../lab'",
             ),
         ] {
-            let mut settings = Settings {
+            let settings = Settings {
                 raftlab: table("path = '../lab'").into(),
                 folder: "/my".into(),
                 profiles: table("release.opt-level = 2").into(),
-                has_replaced_raftlab: false,
             };
             let mut manifest = table(old);
             settings.adapt(&mut manifest);
             assert_eq!(manifest, table(&format!("profile.release.opt-level = 2\n{adapted}")));
-            assert!(settings.has_replaced_raftlab);
         }
     }
 }
