@@ -31,8 +31,8 @@ pub(crate) struct Gate {
     thresholds: Thresholds,
     save: Option<PathBuf>,
     played: Collector,
-    /// Whether each run so far has ended at a `todo!`.
-    is_unwritten: bool,
+    /// Whether each run so far has ended at a `todo!`. None without runs, as in an empty slice.
+    is_unwritten: Option<bool>,
 }
 
 impl Gate {
@@ -75,20 +75,21 @@ impl Gate {
             thresholds,
             save: args.save_baseline.clone(),
             played: Collector::new(manifest.clone()),
-            is_unwritten: true,
+            is_unwritten: None,
         }))
     }
 
     pub(crate) fn add(&mut self, result: &RunResult) {
         self.played.add_run(result);
-        self.is_unwritten &= result.run.outcome.finding().is_some_and(|finding| finding.rule == NOT_WRITTEN);
+        let ends_unwritten = result.run.outcome.finding().is_some_and(|finding| finding.rule == NOT_WRITTEN);
+        self.is_unwritten = Some(self.is_unwritten.unwrap_or(true) && ends_unwritten);
     }
 
     /// Plays the runs of the revision of `--against`, and searches it for the problems that only the campaign has.
     fn run_old_code(&mut self, plan: &Plan, interrupted: &Arc<AtomicBool>) -> Result<(), Failed> {
         let Some(old) = self.old_code.take() else { return Ok(()) };
         // Go refuses an empty solution before its first run.
-        if self.is_unwritten && !plan.subject.is_in_go() {
+        if self.is_unwritten == Some(true) && !plan.subject.is_in_go() {
             output::warning(&format!(
                 "not compared with {}: each run ends at code that is not written yet",
                 old.revision

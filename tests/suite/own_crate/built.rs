@@ -103,6 +103,11 @@ fn three_main_uses_work() {
         erase: ("rm -r src && cp -r ../skeleton src", 1, "not written yet"),
     };
     raft.check();
+    let unwritten = "not compared with main: each run ends at code that is not written yet";
+    let gate = "test re-election -n 1 --against main";
+    own.raftlab(gate).says(1, &[unwritten]);
+    let empty_slice = own.raftlab(&format!("{gate} --partition slice:2/2"));
+    assert!(!empty_slice.stderr.contains(unwritten), "{}", empty_slice.stderr);
 }
 
 #[test]

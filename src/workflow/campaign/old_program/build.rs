@@ -97,7 +97,7 @@ fn build_rust(revision: &str, checkout: &Checkout, plan: &Plan) -> Result<Built,
     };
     let tests = remote::tests_of(&built.program, plan)?;
     if tests.is_empty() {
-        return Ok(Built::Useless(NOT_STARTED));
+        return Ok(Built::Useless("cannot run these tests"));
     }
     Ok(Built::Ready(OldProgram::Rust(built), tests))
 }
