@@ -78,6 +78,10 @@ impl PreparedRun<'_> {
         let prepared = PreparedRun { seed, pulse: self.pulse.clone(), ..*self };
         let slow = prepared.play(Recording::Nothing, false);
         let cpu = normal.cpu + slow.cpu;
+        // Half a run must not replace a whole one.
+        if self.pulse.is_cancelled() {
+            return (self.seed, Played { cpu, ..normal });
+        }
         let Some(run) = normal.run.replaced_by(slow.run, &self.test.info) else {
             return (self.seed, Played { cpu, ..normal });
         };
