@@ -2,9 +2,9 @@
 # Runs the checks that come after `cargo test`.
 #
 #   ci/check.sh           The unit tests with all features, and a dozen programs in Go. It fetches Go if that is missing, and needs no root.
-#   ci/check.sh --full    Most other tests, the quick cases in tests/cases, and the lints. ci/tools.sh fetches what they need.
+#   ci/check.sh --full    Most other tests, the quick cases in tests/cases, and the lints. ci/checks/tools.sh fetches what they need.
 #   ci/check.sh --slow    The slowest tests, all cases, the oldest Go, the lints of the adapters in Rust, and the build of the package.
-#                         ci/night.sh runs this.
+#                         ci/sweeps/run.sh runs this.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -168,7 +168,7 @@ inspect() {
 
     step "lints"
     cargo clippy --locked --workspace --all-targets --all-features -- -D warnings
-    ci/lint.sh
+    ci/checks/lint.sh
 
     step "documentation"
     RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --all-features --no-deps --quiet
@@ -189,7 +189,7 @@ main_job() {
 
 slow() {
     step "the slowest tests"
-    source ci/tools.sh
+    source ci/checks/tools.sh
     tests --test golang --test grade --test suite -- --include-ignored --exact "${slowest[@]}" | tee "$work/slow"
     expect_passes "$work/slow" ${#slowest[@]}
 
@@ -222,7 +222,7 @@ full() {
     # Two things run at a time where one alone would leave a core idle: downloads, and compilers of a single crate.
     step "tools, and the programs of the tests"
     build_all &
-    source ci/tools.sh
+    source ci/checks/tools.sh
     wait $!
 
     step "tests"
@@ -262,10 +262,10 @@ commands() {
     [ "$one" = "$two" ] || { echo "one worker: $one, two: $two"; exit 1; }
 
     step "the digests that releases compare are up to date"
-    XDG_CACHE_HOME=$(realpath "$target")/tmp/go ci/smoke.sh --any-go "$raftlab"
+    XDG_CACHE_HOME=$(realpath "$target")/tmp/go ci/checks/smoke.sh --any-go "$raftlab"
 
     step "other runs than those of the last release have another version"
-    ci/version.sh
+    ci/releases/version.sh
 }
 
 case "$*" in

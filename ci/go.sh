@@ -2,14 +2,14 @@
 # Installs a version of Go below a folder, unless it is there, and prints its root folder.
 #
 # Usage: ci/go.sh VERSION FOLDER
-# VERSION is exact, such as 1.22.12, or stands for any of its releases, such as 1.22. If ci/digests.txt names one of these, the
+# VERSION is exact, such as 1.22.12, or stands for any of its releases, such as 1.22. If ci/checks/digests.txt names one of these, the
 # script takes that one, because the pinned runs in Go only hold for it.
 set -euo pipefail
 
 [ $# -eq 2 ] || { echo "usage: $0 VERSION FOLDER" >&2; exit 2; }
 place=$2/$1
 # Autograders copy this script without the digests.
-pinned=$(sed -n "s/^go\($1\.[0-9]*\) .*/\1/p" "$(dirname "$0")/digests.txt" 2>/dev/null) || true
+pinned=$(sed -n "s/^go\($1\.[0-9]*\) .*/\1/p" "$(dirname "$0")/checks/digests.txt" 2>/dev/null) || true
 version=${pinned:-$1}
 case $version in
     *.*.*) release=$version pattern=$version ;;

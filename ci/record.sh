@@ -7,7 +7,7 @@
 set -euo pipefail
 [ -z "${RAFTLAB:-}" ] || RAFTLAB=$(realpath "$RAFTLAB")
 cd "$(dirname "$0")/.."
-source ci/records.sh
+source ci/releases/records.sh
 
 [ $# -le 1 ] || { echo "usage: $0 [COMMIT]" >&2; exit 2; }
 commit=$(git rev-parse --quiet --verify "${1:-HEAD}^{commit}") || fail "this clone has no commit ${1:-HEAD}: fetch it"
@@ -35,14 +35,14 @@ if [ -z "${RAFTLAB:-}" ]; then
 fi
 [ "$("$RAFTLAB" -V)" = "raftlab $version" ] || fail "$RAFTLAB is not raftlab $version: build it from $commit"
 
-go=$(sed -n 's/^go\([0-9.]*\) .*/\1/p' "$sources/ci/digests.txt")
+go=$(sed -n 's/^go\([0-9.]*\) .*/\1/p' "$sources/ci/checks/digests.txt")
 if [ "$(go env GOVERSION 2>/dev/null)" != "go$go" ]; then
     PATH=$(ci/go.sh "$go" "${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools")/bin:$PATH
 fi
-"$sources/ci/smoke.sh" "$RAFTLAB" || fail "$RAFTLAB does not have the digests of $commit: build it from that commit"
+"$sources/ci/checks/smoke.sh" "$RAFTLAB" || fail "$RAFTLAB does not have the digests of $commit: build it from that commit"
 
 (cd "$sources/labs/go" && "$RAFTLAB" test all -n 1 --traces none --save-baseline "$work/go.json.zst")
-ci/samples.sh "$RAFTLAB" "$sources" "$work/samples"
+ci/releases/samples.sh "$RAFTLAB" "$sources" "$work/samples"
 zstd -q -19 "$sources/ci/baseline.json" -o "$work/samples/all-tests.json.zst"
 
 # The repository only changes now that all steps have succeeded.
@@ -52,16 +52,16 @@ mkdir -p "$(dirname "$samples")"
 mv "$work/samples" "$samples"
 mv "$work/go.json.zst" "$go_baseline"
 {
-    echo "# ci/record.sh writes this file, and ci/version.sh checks it."
+    echo "# ci/record.sh writes this file, and ci/releases/version.sh checks it."
     echo "version $version"
     echo "commit $commit"
-    sed 's/^/digest /' "$sources/ci/digests.txt"
+    sed 's/^/digest /' "$sources/ci/checks/digests.txt"
     recorded stored | sed 's/^/stored /'
     for piece in "$go_baseline" "$samples"; do
         echo "stored $piece $(checksum "$piece")"
     done
 } >"$work/released.txt"
-cp "$work/released.txt" ci/released.txt
+cp "$work/released.txt" ci/releases/released.txt
 if ! grep -qxF "$version" <(headings); then
     sed "s/^## Unreleased$/## $version/" "$sources/CHANGELOG.md" >CHANGELOG.md
 fi
@@ -69,7 +69,7 @@ fi
 cat <<STEPS
 Recorded $commit as $version. Now:
 1. Add the new public types of $version to tests/suite/released/types.rs.
-2. Commit these changes, once ci/version.sh passes.
+2. Commit these changes, once ci/releases/version.sh passes.
 3. To publish the release, push the tag v$version.
 STEPS
-ci/version.sh
+ci/releases/version.sh

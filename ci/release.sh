@@ -34,7 +34,7 @@ case $target in
 *windows*) archive=$name.zip && python3 -m zipfile -c "$folder/$archive" "$name" ;;
 *) archive=$name.tar.gz && tar -czf "$folder/$archive" "$name" ;;
 esac
-wheel=$(python3 "$repository/ci/wheel.py" "$packed/$name/$(basename "$program")" "$version" "$target" "$folder")
+wheel=$(python3 "$repository/ci/releases/wheel.py" "$packed/$name/$(basename "$program")" "$version" "$target" "$folder")
 
 cd "$folder"
 for file in "$archive" "$wheel"; do

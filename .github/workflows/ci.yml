@@ -27,7 +27,7 @@ jobs:
       - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
       # The runner has a Go of its own, but the pinned runs only hold for one version.
       - id: pinned
-        run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/digests.txt >>"$GITHUB_OUTPUT"
+        run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/checks/digests.txt >>"$GITHUB_OUTPUT"
       - uses: actions/setup-go@v7
         if: matrix.name == 'quick'
         with:
@@ -54,7 +54,7 @@ jobs:
       - uses: actions/checkout@v7
       - run: rustup toolchain install stable --profile minimal
       - id: pinned
-        run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/digests.txt >>"$GITHUB_OUTPUT"
+        run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/checks/digests.txt >>"$GITHUB_OUTPUT"
       - uses: actions/setup-go@v7
         with:
           go-version: ${{ steps.pinned.outputs.go }}
@@ -67,4 +67,4 @@ jobs:
             target
           key: cargo-smoke-${{ runner.os }}-${{ hashFiles('Cargo.lock') }}
       - run: cargo build --locked --features grade
-      - run: ci/smoke.sh target/debug/raftlab
+      - run: ci/checks/smoke.sh target/debug/raftlab

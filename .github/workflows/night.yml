@@ -1,4 +1,4 @@
-# Runs what takes too long for every push, with one job for each stage of ci/night.sh.
+# Runs what takes too long for every push, with one job for each stage of ci/sweeps/run.sh.
 name: night
 
 on:
@@ -31,7 +31,7 @@ jobs:
       - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
       - if: matrix.packages
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends ${{ matrix.packages }}
-      - run: ci/night.sh ${{ matrix.stage }}
+      - run: ci/sweeps/run.sh ${{ matrix.stage }}
       # The seeds and the fuzzers' inputs are random, so the next night would not find them again.
       - uses: actions/upload-artifact@v7
         if: failure()

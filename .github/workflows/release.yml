@@ -38,13 +38,13 @@ jobs:
       - if: contains(matrix.target, 'musl')
         run: sudo apt-get update && sudo apt-get install -y musl-tools
       - id: pinned
-        run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/digests.txt >>"$GITHUB_OUTPUT"
+        run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/checks/digests.txt >>"$GITHUB_OUTPUT"
       - uses: actions/setup-go@v7
         with:
           go-version: ${{ steps.pinned.outputs.go }}
           cache: false
       - if: ${{ !matrix.unprofiled }}
-        run: ci/build.sh ${{ matrix.target }} --features grade
+        run: ci/releases/build.sh ${{ matrix.target }} --features grade
       # This platform cannot be relied on to record a profile.
       - if: matrix.unprofiled
         run: cargo build --locked --release --target ${{ matrix.target }} --features grade
@@ -52,7 +52,7 @@ jobs:
       - run: |
           program=target/${{ matrix.target }}/release/raftlab
           [ "$RUNNER_OS" != Windows ] || program=$program.exe
-          ci/smoke.sh "$program"
+          ci/checks/smoke.sh "$program"
           ci/release.sh "$program" ${{ matrix.target }} dist
       - uses: actions/upload-artifact@v7
         with:

@@ -121,7 +121,7 @@ fn check(name: &str, case: &Case) -> Result<(), Failed> {
     if has_pinned_go() {
         results.push(snapshot::check(name, &ended.stderr, &solution.folder()));
     } else {
-        common::skip(&format!("the snapshot of {name} needs the Go of ci/tools.sh"));
+        common::skip(&format!("the snapshot of {name} needs the Go of ci/checks/tools.sh"));
     }
     verdict(case, &ended, results)
 }

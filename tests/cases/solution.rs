@@ -65,11 +65,11 @@ impl Solution {
     }
 }
 
-/// Returns whether Go has the version in `ci/digests.txt`. With another one, a seed gives another run.
+/// Returns whether Go has the version in `ci/checks/digests.txt`. With another one, a seed gives another run.
 pub(crate) fn has_pinned_go() -> bool {
     let output = Command::new("go").args(["env", "GOVERSION"]).output();
     let version = output.map(|output| String::from_utf8_lossy(&output.stdout).trim().to_owned()).unwrap_or_default();
-    let digests = std::fs::read_to_string(Path::new(ROOT).join("ci/digests.txt")).expect("the file can be read");
+    let digests = std::fs::read_to_string(Path::new(ROOT).join("ci/checks/digests.txt")).expect("the file can be read");
     digests.lines().any(|line| line.starts_with(&format!("{version} ")))
 }
 

@@ -1,4 +1,4 @@
-//! Libraries behind their adapters, and TinyKV. The libraries are Debian's packages, which `ci/tools.sh` installs.
+//! Libraries behind their adapters, and TinyKV. The libraries are Debian's packages, which `ci/checks/tools.sh` installs.
 
 use std::path::Path;
 
@@ -18,7 +18,7 @@ fn debian(library: &str) -> Option<Solution> {
         return None;
     }
     let bench = Bench::new();
-    let mut script = std::process::Command::new(root().join("ci/debian-adapter.sh"));
+    let mut script = std::process::Command::new(root().join("ci/checks/debian-adapter.sh"));
     script.arg(library).arg(bench.path("src"));
     common::run(script).says(0, &[]);
     Some(Solution(bench))

@@ -1,6 +1,6 @@
 //! A harmless habit causes no error, and hides no bug. `habits.toml` lists the habits.
 //!
-//! Each solution costs a compilation, so it gets as many habits as go together. `ci/night.sh` sets `TEST_WHOLE_GALLERY`. Then
+//! Each solution costs a compilation, so it gets as many habits as go together. `ci/sweeps/run.sh` sets `TEST_WHOLE_GALLERY`. Then
 //! each habit also runs alone, and meets each bug.
 
 use std::collections::BTreeMap;

@@ -139,7 +139,7 @@ fn run(bench: &Bench, arguments: &[&str]) -> Ended {
 }
 
 /// Returns the baseline with the runs that seeds must give. A new version keeps that of the last release, until it has its own.
-/// `ci/version.sh` checks that the changelog names the recorded release, and that nobody has replaced its baseline.
+/// `ci/releases/version.sh` checks that the changelog names the recorded release, and that nobody has replaced its baseline.
 fn pinned_baseline() -> PathBuf {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored/go-baselines");
     let own = folder.join(concat!(env!("CARGO_PKG_VERSION"), ".json.zst"));
@@ -315,7 +315,7 @@ fn is_whole_gallery() -> bool {
 }
 
 /// Adds each patch in a folder to a correct solution, with the first of its groups of habits. Of the patches that the same
-/// rules find, it only plays the first. `ci/night.sh` sets `TEST_WHOLE_GALLERY`, and so plays all patches with all groups.
+/// rules find, it only plays the first. `ci/sweeps/run.sh` sets `TEST_WHOLE_GALLERY`, and so plays all patches with all groups.
 fn catches_bugs(folder: &Path, correct: fn() -> Solution, groups_for: fn(&str) -> Vec<habits::Habits>) {
     let mut missed = Vec::new();
     let mut covered = BTreeSet::new();

@@ -1,4 +1,4 @@
-//! Two properties of the default policy, over the gallery of bugs in Go. `ci/night.sh` sets `TEST_WHOLE_GALLERY`, and so checks
+//! Two properties of the default policy, over the gallery of bugs in Go. `ci/sweeps/run.sh` sets `TEST_WHOLE_GALLERY`, and so checks
 //! all its bugs of Raft.
 
 use std::fs;

@@ -208,7 +208,7 @@ mod scripts {
         let bench = Bench::impostor("wrong-command");
         bench.write("pinned.toml", "");
         let line = "RAFTLAB=$PROGRAM PINNED=$PWD/pinned.toml NIGHT=$PWD/night";
-        let line = format!("{line} {} 2A/initial-election -n 3", ci("night.sh").display());
+        let line = format!("{line} {} 2A/initial-election -n 3", ci("sweeps/run.sh").display());
         let ended = bench.shell(&line);
         ended.says(1, &["3 runs: 0 passed, 3 failed"]);
         let pinned: toml::Table = read(&bench, "pinned.toml").parse().expect("it is TOML");
@@ -316,12 +316,12 @@ mod github_actions {
     fn each_push_plays_the_pinned_runs_on_a_mac() {
         let job = &yaml("../.github/workflows/ci.yml")[0]["jobs"]["macos"];
         assert_eq!(job["runs-on"].as_str(), Some("macos-latest"));
-        assert_eq!(command(job, "smoke.sh"), "ci/smoke.sh target/debug/raftlab");
+        assert_eq!(command(job, "smoke.sh"), "ci/checks/smoke.sh target/debug/raftlab");
     }
 
     #[test]
     fn raftlab_falls_back_to_the_go_that_the_workflows_pin() {
-        let digests = fs::read_to_string(ci("digests.txt")).expect("it can be read");
+        let digests = fs::read_to_string(ci("checks/digests.txt")).expect("it can be read");
         let pinned = digests.split_whitespace().find(|word| word.starts_with("go1.")).expect("it names a Go");
         let source = fs::read_to_string(ci("../src/golang/build/toolchain.rs")).expect("it can be read");
         assert!(source.contains(&format!("OWN_GO: &str = \"{pinned}\"")), "set OWN_GO to {pinned}");
@@ -332,15 +332,15 @@ mod github_actions {
         let workflow = &yaml("../.github/workflows/night.yml")[0];
         assert!(workflow["on"]["schedule"][0]["cron"].as_str().is_some());
         let job = &workflow["jobs"]["stage"];
-        assert_eq!(command(job, "night.sh"), "ci/night.sh ${{ matrix.stage }}");
+        assert_eq!(command(job, "run.sh"), "ci/sweeps/run.sh ${{ matrix.stage }}");
         assert_eq!(job["steps"][0]["with"]["fetch-depth"].as_integer(), Some(0), "semver needs the history");
         let jobs = job["strategy"]["matrix"]["stage"].as_sequence().expect("it is a list");
         let jobs: Vec<&str> = jobs.iter().filter_map(Yaml::as_str).collect();
 
-        let listed = Bench::new().shell(&format!("'{}' --list", ci("night.sh").display()));
+        let listed = Bench::new().shell(&format!("'{}' --list", ci("sweeps/run.sh").display()));
         assert_eq!(listed.text().lines().collect::<Vec<_>>(), jobs);
         // A stage that the script can run, but does not list, would be missing in both.
-        let script = fs::read_to_string(ci("night.sh")).expect("it can be read");
+        let script = fs::read_to_string(ci("sweeps/run.sh")).expect("it can be read");
         let branch = regex::Regex::new(r"(?m)^    ([a-z][a-z |]*)\)").expect("it is valid");
         let branches: Vec<String> = branch.captures_iter(&script).map(|found| found[1].to_owned()).collect();
         let runnable: BTreeSet<&str> = branches.iter().flat_map(|branch| branch.split(" | ")).collect();
@@ -494,7 +494,7 @@ exit "${CODE:-0}"
         }
         let bench = grader();
         bench.write("raftlab", "#!/bin/sh\necho \"from the wheel at $SOURCE_DATE_EPOCH\"\n");
-        let (wheel, script, machine) = (ci("wheel.py"), ci("engines/autograder.py"), std::env::consts::ARCH);
+        let (wheel, script, machine) = (ci("releases/wheel.py"), ci("engines/autograder.py"), std::env::consts::ARCH);
         let bundle = format!(
             "mkdir -p ada grades/ada && touch grades/ada/feedback.md && echo 'exit(9)' >ada/pip.py && cp '{}' . && \
              python3 '{}' raftlab 9.9.9 {machine}-unknown-linux-musl .",

@@ -1,4 +1,4 @@
-//! `ci/record.sh` records a release, and `ci/version.sh` fails if a later commit contradicts the record.
+//! `ci/record.sh` records a release, and `ci/releases/version.sh` fails if a later commit contradicts the record.
 //!
 //! The tests use both scripts in a tiny repository, whose raftlab only writes the files that they ask for.
 
@@ -20,7 +20,7 @@ const SOURCE: &str = "src/grade/scores/resume.rs";
 
 // Commands that change runs.
 const OTHER_RUNS_IN_RUST: &str = "sed -i s/r1/r2/ ci/baseline.json";
-const OTHER_DIGEST_IN_GO: &str = "sed -i s/g1/g2/ ci/digests.txt";
+const OTHER_DIGEST_IN_GO: &str = "sed -i s/g1/g2/ ci/checks/digests.txt";
 const OTHER_RUNS_IN_GO: &str = "sed s/r1/r2/ labs/go/baseline.json | zstd >tests/stored/go-baselines/1.0.1.json.zst";
 
 struct Repository(Bench);
@@ -33,8 +33,10 @@ impl Repository {
         }
         let bench = Bench::new();
         let ci = Path::new(env!("CARGO_MANIFEST_DIR")).join("ci");
-        bench.shell("mkdir -p bin ci labs/go src/grade/scores tests/stored/go-baselines").says(0, &[]);
-        for script in ["night.sh", "record.sh", "records.sh", "version.sh"] {
+        bench
+            .shell("mkdir -p bin ci/checks ci/releases ci/sweeps labs/go src/grade/scores tests/stored/go-baselines")
+            .says(0, &[]);
+        for script in ["sweeps/run.sh", "record.sh", "releases/records.sh", "releases/version.sh"] {
             std::fs::copy(ci.join(script), bench.path("ci").join(script)).expect("it can be copied");
         }
         for (file, text) in [
@@ -42,10 +44,10 @@ impl Repository {
             ("bin/go", "#!/bin/sh\necho go1.27.3\n"),
             ("bin/cargo", "#!/bin/sh\necho \"cargo $*\" >&2\n"),
             ("bin/cargo-semver-checks", ""),
-            ("ci/smoke.sh", "#!/bin/sh\nexit \"${SMOKE:-0}\"\n"),
-            ("ci/samples.sh", "#!/bin/sh\nmkdir \"$3\" && echo sample >\"$3/campaign.json\"\n"),
-            ("ci/released.txt", "version 0.9.0\n"),
-            ("ci/digests.txt", "rust s1\ngo1.27.3 g1\n"),
+            ("ci/checks/smoke.sh", "#!/bin/sh\nexit \"${SMOKE:-0}\"\n"),
+            ("ci/releases/samples.sh", "#!/bin/sh\nmkdir \"$3\" && echo sample >\"$3/campaign.json\"\n"),
+            ("ci/releases/released.txt", "version 0.9.0\n"),
+            ("ci/checks/digests.txt", "rust s1\ngo1.27.3 g1\n"),
             ("ci/baseline.json", BASELINE),
             ("labs/go/baseline.json", BASELINE),
             ("Cargo.toml", "[package]\nversion = \"1.0.0\"\n"),
@@ -55,7 +57,7 @@ impl Repository {
         }
         let repository = Repository(bench);
         repository.lists_same_runs("");
-        repository.edit("chmod +x bin/* ci/*.sh && git init -q");
+        repository.edit("chmod +x bin/* ci/*/*.sh && git init -q");
         repository.commit();
         repository.record("1.0.0", "").says(0, &[]);
         repository.commit();
@@ -94,7 +96,7 @@ impl Repository {
     }
 
     fn check(&self) -> Ended {
-        self.shell("ci/version.sh")
+        self.shell("ci/releases/version.sh")
     }
 
     /// Asserts that each edit alone fails the check, with its message.
@@ -115,7 +117,7 @@ fn released_version_keeps_its_runs() {
     repository.rejects(&[
         (OTHER_RUNS_IN_RUST, "raise the version"),
         (OTHER_DIGEST_IN_GO, "raise the version"),
-        ("sed -i s/s1/s2/ ci/digests.txt", "raise the version"),
+        ("sed -i s/s1/s2/ ci/checks/digests.txt", "raise the version"),
         ("sed -i s/d1/d2/ ci/baseline.json", "raise the version"),
         ("sed -i '2a ## Unreleased' CHANGELOG.md", "raise the version"),
     ]);
@@ -129,9 +131,9 @@ fn record_stays_whole() {
         ("echo >tests/stored/go-baselines/1.0.0.json.zst", "1.0.0.json.zst has changed"),
         ("rm -r tests/stored/releases/1.0.0", "releases/1.0.0 is missing"),
         ("rm tests/stored/releases/1.0.0/campaign.json", "releases/1.0.0 has changed"),
-        ("sed -i /^commit/d ci/released.txt", "lacks the commit"),
-        ("sed -i /^digest/d ci/released.txt", "lacks the digests"),
-        ("sed -i /go-baselines/d ci/released.txt", "lacks tests/stored/go-baselines/1.0.0.json.zst"),
+        ("sed -i /^commit/d ci/releases/released.txt", "lacks the commit"),
+        ("sed -i /^digest/d ci/releases/released.txt", "lacks the digests"),
+        ("sed -i /go-baselines/d ci/releases/released.txt", "lacks tests/stored/go-baselines/1.0.0.json.zst"),
     ]);
 }
 
@@ -139,7 +141,7 @@ fn record_stays_whole() {
 fn finished_version_must_be_recorded() {
     let Some(repository) = Repository::in_development() else { return };
     repository.rejects(&[
-        ("sed -i s/Unreleased/1.0.1/ CHANGELOG.md", "CHANGELOG.md is 1.0.1, but ci/released.txt has 1.0.0"),
+        ("sed -i s/Unreleased/1.0.1/ CHANGELOG.md", "CHANGELOG.md is 1.0.1, but ci/releases/released.txt has 1.0.0"),
         ("sed -i s/1.0.1/1.0.2/ Cargo.toml", "1.0.2 does not follow 1.0.0"),
         ("sed -i /Unreleased/d CHANGELOG.md", "1.0.1 is not released"),
     ]);
@@ -199,12 +201,12 @@ fn release_can_be_recorded_after_later_commits() {
     repository.edit("sed -i '4a ## 1.0.1' CHANGELOG.md");
     // The record has the digests of the release, so the later commit now needs a version of its own.
     repository.record("1.0.1", "HEAD~").says(1, &["raise the version"]);
-    repository.edit("grep -qx 'digest go1.27.3 g1' ci/released.txt && sed -i s/1.0.1/1.0.2/ Cargo.toml");
+    repository.edit("grep -qx 'digest go1.27.3 g1' ci/releases/released.txt && sed -i s/1.0.1/1.0.2/ Cargo.toml");
     repository.lists_same_runs(r#"("1.0.0", "1.0.2"), ("1.0.1", "1.0.2")"#);
     repository.check().says(0, &[]);
 
     let released = repository.shell("git rev-parse HEAD~");
-    repository.shell("ci/night.sh semver").says(0, &[&format!("--baseline-rev {} ", released.text().trim())]);
+    repository.shell("ci/sweeps/run.sh semver").says(0, &[&format!("--baseline-rev {} ", released.text().trim())]);
     repository.commit();
     repository.rejects(&[("rm tests/stored/go-baselines/1.0.0.json.zst", "1.0.0.json.zst is missing")]);
 }

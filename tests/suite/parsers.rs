@@ -1,4 +1,4 @@
-//! Feeds any bytes to raftlab's own parsers, and uses what they accept. Nothing may panic. `ci/fuzz.sh` calls the same functions.
+//! Feeds any bytes to raftlab's own parsers, and uses what they accept. Nothing may panic. `ci/sweeps/fuzz.sh` calls the same functions.
 //! Each returns whether its input was valid.
 
 use std::path::Path;

@@ -6,12 +6,12 @@ use std::process::{Command, Stdio};
 use super::trouble::Trouble;
 use crate::golang::find::source::pattern;
 
-/// The minor versions of Go that raftlab is tested with. `ci/tools.sh` installs the first and the last. Later ones get the
+/// The minor versions of Go that raftlab is tested with. `ci/checks/tools.sh` installs the first and the last. Later ones get the
 /// patches of the last.
 pub(super) const OLDEST: u32 = 22;
 pub(super) const NEWEST: u32 = 27;
 
-/// The version that replaces an installed one which does not work. `ci/digests.txt` pins its runs.
+/// The version that replaces an installed one which does not work. `ci/checks/digests.txt` pins its runs.
 pub(crate) const OWN_GO: &str = "go1.27.3";
 
 /// Says how to get a supported version.

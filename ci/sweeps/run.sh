@@ -1,18 +1,18 @@
 #!/usr/bin/env bash
 # What takes too long for CI.
 #
-#   ci/night.sh                      all stages
-#   ci/night.sh --list               prints the stages; .github/workflows/night.yml has a job for each
-#   ci/night.sh slow                 ci/check.sh --slow
-#   ci/night.sh bugs                 all known bugs in Rust
-#   ci/night.sh go                   all tests of both references in Go, all their known bugs with all habits, and the fairness of grades over those
-#   ci/night.sh libraries            the adapters in Rust, with each run played twice
-#   ci/night.sh platforms            ci/platforms.sh
-#   ci/night.sh fuzz                 ci/fuzz.sh
-#   ci/night.sh slurm                ci/slurm.sh
-#   ci/night.sh semver               compares the public interface with that of the last release
-#   ci/night.sh seeds                every test 2000 times, with the reference and new seeds
-#   ci/night.sh 2C -n 20000          the same with any other arguments of `raftlab test`
+#   ci/sweeps/run.sh                      all stages
+#   ci/sweeps/run.sh --list               prints the stages; .github/workflows/night.yml has a job for each
+#   ci/sweeps/run.sh slow                 ci/check.sh --slow
+#   ci/sweeps/run.sh bugs                 all known bugs in Rust
+#   ci/sweeps/run.sh go                   all tests of both references in Go, all their known bugs with all habits, and the fairness of grades over those
+#   ci/sweeps/run.sh libraries            the adapters in Rust, with each run played twice
+#   ci/sweeps/run.sh platforms            ci/sweeps/platforms.sh
+#   ci/sweeps/run.sh fuzz                 ci/sweeps/fuzz.sh
+#   ci/sweeps/run.sh slurm                ci/sweeps/slurm.sh
+#   ci/sweeps/run.sh semver               compares the public interface with that of the last release
+#   ci/sweeps/run.sh seeds                every test 2000 times, with the reference and new seeds
+#   ci/sweeps/run.sh 2C -n 20000          the same with any other arguments of `raftlab test`
 #
 # A run of the reference that fails shows a bug in it or in raftlab, so the script adds its seed to tests/pinned.toml. `cargo test`
 # then plays it, too.
@@ -20,7 +20,7 @@
 # Needs jq. RAFTLAB is the program; by default, the script builds it. PINNED is the file for seeds. NIGHT is the
 # campaign's folder, which contains a trace of every failure.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 stages=(slow bugs go libraries platforms fuzz slurm semver seeds)
 
@@ -32,13 +32,13 @@ case "$*" in
     "")
         failed=()
         for stage in "${stages[@]}"; do
-            ci/night.sh "$stage" || failed+=("$stage")
+            ci/sweeps/run.sh "$stage" || failed+=("$stage")
         done
         [ ${#failed[@]} = 0 ] || { echo "these stages have failed: ${failed[*]}" >&2; exit 1; }
         exit 0
         ;;
     slow) exec ci/check.sh --slow ;;
-    platforms | fuzz) exec "ci/$1.sh" ;;
+    platforms | fuzz) exec "ci/sweeps/$1.sh" ;;
     libraries)
         # With changes of membership, the libraries have known findings; see their README.md.
         play=(test 2A 2B 2C 2D 2X L/swarm-1 L/transfers L/swarm-reads L/changes -n 50 --check-determinism --traces none)
@@ -49,7 +49,7 @@ case "$*" in
         ;;
     semver)
         command -v cargo-semver-checks >/dev/null || cargo install --locked cargo-semver-checks
-        source ci/records.sh
+        source ci/releases/records.sh
         # Otherwise, the numbers of the versions would decide which changes are allowed.
         compare=(cargo semver-checks --baseline-rev "$(recorded commit)" --release-type minor)
         "${compare[@]}" --all-features
@@ -66,14 +66,14 @@ fi
 case "$*" in
     bugs) exec "$RAFTLAB" bugs ;;
     go)
-        source ci/tools.sh
+        source ci/checks/tools.sh
         "$RAFTLAB" test all -n 5 --traces failed --go labs/go
         "$RAFTLAB" test all -n 5 --traces failed --go labs/go2026
         DESIGNS=0..200 TEST_WHOLE_GALLERY=1 exec cargo test --locked --features grade --test golang --test grade -- planted_bugs habits:: designs:: fairness::
         ;;
     slurm)
-        source ci/tools.sh
-        exec ci/slurm.sh "$RAFTLAB"
+        source ci/checks/tools.sh
+        exec ci/sweeps/slurm.sh "$RAFTLAB"
         ;;
     seeds) set -- all -n 2000 ;;
 esac

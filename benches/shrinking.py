@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures `raftlab shrink` and the point of no return on the gallery of known bugs.
 
-Usage: ci/shrinking.py [ID...]
+Usage: benches/shrinking.py [ID...]
 
 The IDs are those of `raftlab bugs`. The default is one variant of each bug in Raft and in the key/value service.
 The script prints a table in Markdown, which docs/design/accuracy.md explains, and writes the tests to target/shrinking.

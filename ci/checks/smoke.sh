@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Plays both references with a built raftlab, and compares the digests with ci/digests.txt. All platforms must play the same runs.
+# Plays both references with a built raftlab, and compares the digests with ci/checks/digests.txt. All platforms must play the same runs.
 #
-# Usage: ci/smoke.sh [--any-go | --save] [EMULATOR…] PROGRAM
+# Usage: ci/checks/smoke.sh [--any-go | --save] [EMULATOR…] PROGRAM
 # The digest of a solution in Go depends on the exact version of Go. --any-go accepts a version that has no digest in the file.
 # --save writes the file instead.
 set -euo pipefail
@@ -9,7 +9,7 @@ set -euo pipefail
 mode=
 case ${1:-} in --any-go | --save) mode=$1 && shift ;; esac
 [ $# -ge 1 ] || { echo "usage: $0 [--any-go | --save] [EMULATOR…] PROGRAM" >&2; exit 2; }
-repository=$(cd "$(dirname "$0")/.." && pwd)
+repository=$(cd "$(dirname "$0")/../.." && pwd)
 program=${*: -1}
 raftlab=("${@:1:$#-1}" "$(cd "$(dirname "$program")" && pwd)/$(basename "$program")")
 work=$(mktemp -d)
@@ -29,7 +29,7 @@ play() {
 rust=$(play rust 2C 3A/kv-basic 4B/shards-join-leave -n 3)
 go=$(play go 3A 3C/unreliable-agree 3D/snapshot-basic -n 2)
 version=$(grep -o 'go1\.[0-9a-z.]*' "$work/go/log" | head -1)
-pinned=$repository/ci/digests.txt
+pinned=$repository/ci/checks/digests.txt
 if [ "$mode" = --save ]; then
     printf 'rust %s\n%s %s\n' "$rust" "$version" "$go" >"$pinned"
 fi
@@ -39,7 +39,7 @@ for line in "rust $rust" "$version $go"; do
     elif [ "$mode" = --any-go ] && ! grep -q "^${line% *} " "$pinned"; then
         echo "passed, but has no pinned digest: $line"
     else
-        printf 'ci/digests.txt lacks "%s". If seeds are meant to play other runs, run this script with --save.\n' "$line" >&2
+        printf 'ci/checks/digests.txt lacks "%s". If seeds are meant to play other runs, run this script with --save.\n' "$line" >&2
         exit 1
     fi
 done

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Fetches what the checks need beside Rust and a C compiler, and adds it to the environment.
 #
-# Usage: source ci/tools.sh
+# Usage: source ci/checks/tools.sh
 # Go and Python's packages go to a cache folder. Missing programs come from the system's packages, if it has apt.
 
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools
@@ -32,7 +32,7 @@ if [ ${#missing[@]} -gt 0 ]; then
 fi
 
 { cargo fmt --version && cargo clippy --version; } >/dev/null 2>&1 || rustup component add rustfmt clippy
-WASM_RUSTC=$(ci/wasm.sh "$tools/rust")
+WASM_RUSTC=$(ci/checks/wasm.sh "$tools/rust")
 
 if [ ! -x "$tools/python/bin/ruff" ]; then
     { python3 -m venv "$tools/python" && "$tools/python/bin/pip" install --quiet 'jsonschema==4.*' 'mypy==1.*' 'ruff==0.14.*'; } ||

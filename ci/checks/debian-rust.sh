@@ -2,7 +2,7 @@
 # Unpacks Debian's Rust compiler with the sources of its library, and prints the path of the compiler. It installs nothing.
 # With it, cargo can build the library for a target that rustup cannot download.
 #
-# Usage: ci/debian-rust.sh FOLDER
+# Usage: ci/checks/debian-rust.sh FOLDER
 set -euo pipefail
 
 [ $# -eq 1 ] || { echo "usage: $0 FOLDER" >&2; exit 2; }

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Fuzzes the parsers in tests/fuzz. Add each input that it finds to tests/fuzz/inputs, where `cargo test` reads it.
 #
-# Usage: ci/fuzz.sh [SECONDS [PARSER]…]
+# Usage: ci/sweeps/fuzz.sh [SECONDS [PARSER]…]
 # Needs a C++ compiler, and installs cargo-fuzz if it is missing.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 seconds=${1:-300}
 if [ $# -gt 1 ]; then shift; else set -- gob steps trace results; fi

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Plays a campaign and grades a class on a real Slurm, with the scripts in ci/engines. Both must give the results of one machine.
 #
-# Usage: ci/slurm.sh PROGRAM [RUNS]
+# Usage: ci/sweeps/slurm.sh PROGRAM [RUNS]
 # PROGRAM is raftlab with the feature `grade`. RUNS is the number of runs of each test.
 # Needs Go, git, root or sudo, and the packages slurmctld, slurmd, slurm-client, munge, iproute2 and jq.
 #
@@ -22,7 +22,7 @@ done
 # Only the first process of a new namespace may change the host's name and its network.
 [ $$ = 1 ] || { echo "--inside is not for users" >&2; exit 2; }
 
-repository=$(cd "$(dirname "$0")/.." && pwd)
+repository=$(cd "$(dirname "$0")/../.." && pwd)
 RAFTLAB=$(realpath "$2")
 runs=${3:-6}
 slices=3

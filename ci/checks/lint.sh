@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Lints the files that are not Rust, except the older ones in ci/unlinted.txt.
+# Lints the files that are not Rust, except the older ones in ci/checks/unlinted.txt.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source ci/tools.sh
+cd "$(dirname "$0")/../.."
+source ci/checks/tools.sh
 
 # Runs a command on the files whose paths match a pattern, if there are any.
 lint() {
-    files=$(find .ci benches ci labs src tests -type f | grep -E "$1" | grep -vxFf ci/unlinted.txt) || return 0
+    files=$(find .ci benches ci labs src tests -type f | grep -E "$1" | grep -vxFf ci/checks/unlinted.txt) || return 0
     if has "$2"; then xargs "${@:2}" <<<"$files"; else skip "$2 is not installed"; fi
 }
 
@@ -30,7 +30,7 @@ find "$gopath" -name '*.go' -exec sed -i -e '1i //go:build go1.22\n' -e '/^\/\/g
 # These files allow functions without a body.
 touch "$gopath"/src/raftlab/{host,library}/empty.s
 for library in etcd hashicorp; do
-    ci/debian-adapter.sh $library "$gopath/src/adapters/$library" || skip "Debian's package of $library is not installed"
+    ci/checks/debian-adapter.sh $library "$gopath/src/adapters/$library" || skip "Debian's package of $library is not installed"
 done
 GO111MODULE=off CGO_ENABLED=0 GOPATH=$gopath:/usr/share/gocode go vet adapters/... example.com/...
 

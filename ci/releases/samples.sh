@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Writes a sample of each kind of data that raftlab stores. ci/record.sh keeps those of each release, and the tests open them.
 #
-# Usage: ci/samples.sh PROGRAM SOURCES FOLDER
+# Usage: ci/releases/samples.sh PROGRAM SOURCES FOLDER
 # PROGRAM is raftlab with the feature `grade`, and SOURCES the folder from which it was built. FOLDER must be new. Needs Go and git.
 set -euo pipefail
 

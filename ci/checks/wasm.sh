@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Provides Rust's standard library for WebAssembly, which `raftlab grade` compiles submissions with.
 #
-# Usage: ci/wasm.sh FOLDER
+# Usage: ci/checks/wasm.sh FOLDER
 # Usually, rustup downloads it. Where it cannot, this builds a compiler with this library in FOLDER, from packages of
 # Debian, and prints the path of the compiler. It installs nothing.
 set -euo pipefail

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Copies an adapter in Go to a new folder, and lets it use Debian's package of its library instead of a download.
 #
-# Usage: ci/debian-adapter.sh etcd|hashicorp FOLDER
+# Usage: ci/checks/debian-adapter.sh etcd|hashicorp FOLDER
 set -euo pipefail
 
 [ $# -eq 2 ] || { echo "usage: $0 etcd|hashicorp FOLDER" >&2; exit 2; }
 sources=/usr/share/gocode/src
 mkdir "$2"
-cp -r "$(dirname "$0")/../labs/libraries/$1"/* "$2"
+cp -r "$(dirname "$0")/../../labs/libraries/$1"/* "$2"
 cd "$2"
 
 if [ "$1" = etcd ]; then

@@ -3,7 +3,7 @@
 #
 # It measures the libraries that the tests use, so after the other checks of .ci/run it compiles nothing. Needs jq and binutils.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 [ $# = 0 ] || { echo "usage: $0" >&2; exit 2; }
 

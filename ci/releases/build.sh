@@ -2,7 +2,7 @@
 # Builds raftlab for a release. The compiler first learns from some campaigns which code runs often: this saves a quarter
 # to a third of the processor time of each run.
 #
-# Usage: ci/build.sh TARGET [CARGO OPTION]...
+# Usage: ci/releases/build.sh TARGET [CARGO OPTION]...
 # TARGET is a Rust target that this machine can run. The program is in target/TARGET/release. Needs llvm-profdata in the
 # compiler's version, from `rustup component add llvm-tools` or in LLVM_PROFDATA. With the feature `go`, it also needs Go.
 set -euo pipefail
@@ -10,7 +10,7 @@ set -euo pipefail
 [ $# -ge 1 ] || { echo "usage: $0 TARGET [CARGO OPTION]..." >&2; exit 2; }
 target=$1
 shift
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 tools=$(rustc --print target-libdir)/../bin
 profdata=${LLVM_PROFDATA:-$tools/llvm-profdata}
 [ -n "$(command -v "$profdata")" ] || { echo "$profdata is missing: rustup component add llvm-tools" >&2; exit 1; }

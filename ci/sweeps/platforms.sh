@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# Builds raftlab for other platforms on Debian for x86-64, and runs ci/smoke.sh there: natively, under qemu, or under Wine.
+# Builds raftlab for other platforms on Debian for x86-64, and runs ci/checks/smoke.sh there: natively, under qemu, or under Wine.
 # For macOS, it only checks that raftlab compiles. .github/workflows/ci.yml runs the smoke test on a Mac.
 #
-# Usage: ci/platforms.sh [musl] [arm] [windows] [macos]
+# Usage: ci/sweeps/platforms.sh [musl] [arm] [windows] [macos]
 # Needs the packages python3-pip, musl-tools, qemu-user, gcc-aarch64-linux-gnu, libc6-dev-arm64-cross, wine, wine64 and
 # gcc-mingw-w64-x86-64.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 [ $# -gt 0 ] || set -- musl arm windows macos
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools
-version=$(sed -n 's/^go\([0-9.]*\) .*/\1/p' ci/digests.txt)
+version=$(sed -n 's/^go\([0-9.]*\) .*/\1/p' ci/checks/digests.txt)
 PATH=$(ci/go.sh "$version" "$tools")/bin:$PATH
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-target}/platforms CARGO_INCREMENTAL=0
 
@@ -19,7 +19,7 @@ cargo_for() {
     if timeout 300 rustup target add "$1" 2>/dev/null; then
         cargo "${@:2}" --locked --target "$1"
     else
-        RUSTC_BOOTSTRAP=1 RUSTC=$(ci/debian-rust.sh "$tools/rust") cargo "${@:2}" --locked --target "$1" -Zbuild-std
+        RUSTC_BOOTSTRAP=1 RUSTC=$(ci/checks/debian-rust.sh "$tools/rust") cargo "${@:2}" --locked --target "$1" -Zbuild-std
     fi
 }
 
@@ -37,14 +37,14 @@ musl() {
     objcopy --weaken "$tools/musl/stub.o"
     export CARGO_TARGET_X86_64_UNKNOWN_LINUX_MUSL_RUSTFLAGS="-Clink-self-contained=no -Crelocation-model=static -L$tools/musl -Clink-arg=$tools/musl/stub.o"
     build x86_64-unknown-linux-musl
-    ci/smoke.sh "$CARGO_TARGET_DIR/x86_64-unknown-linux-musl/debug/raftlab"
+    ci/checks/smoke.sh "$CARGO_TARGET_DIR/x86_64-unknown-linux-musl/debug/raftlab"
 }
 
 arm() {
     export CARGO_TARGET_AARCH64_UNKNOWN_LINUX_GNU_LINKER=aarch64-linux-gnu-gcc
     build aarch64-unknown-linux-gnu
     # qemu takes too long to reserve the large pool of instances. With this limit, raftlab does without it.
-    (ulimit -v 16000000 && ci/smoke.sh qemu-aarch64 -L /usr/aarch64-linux-gnu "$CARGO_TARGET_DIR/aarch64-unknown-linux-gnu/debug/raftlab")
+    (ulimit -v 16000000 && ci/checks/smoke.sh qemu-aarch64 -L /usr/aarch64-linux-gnu "$CARGO_TARGET_DIR/aarch64-unknown-linux-gnu/debug/raftlab")
 }
 
 # Builds the pinned Go for Windows in a folder. Package registries often lack its version for that system.
@@ -71,7 +71,7 @@ windows() {
 unsigned char SystemFunction036(void *buffer, unsigned long size);
 __declspec(dllexport) int ProcessPrng(void *buffer, unsigned long long size) { return SystemFunction036(buffer, size); }
 C
-    ci/smoke.sh wine "$CARGO_TARGET_DIR/x86_64-pc-windows-gnu/debug/raftlab.exe"
+    ci/checks/smoke.sh wine "$CARGO_TARGET_DIR/x86_64-pc-windows-gnu/debug/raftlab.exe"
 }
 
 # Linking would need Apple's SDK. Zig has the headers that the libraries in C need.

@@ -32,7 +32,7 @@ def main(program, version, target, folder):
     if target not in PLATFORMS:
         sys.exit(f"there is no Python platform for {target}; known targets: {', '.join(PLATFORMS)}")
     program, platform = pathlib.Path(program), PLATFORMS[target]
-    repository = pathlib.Path(__file__).parent.parent
+    repository = pathlib.Path(__file__).parents[2]
     info = f"raftlab-{version}.dist-info"
     tags = "".join(f"Tag: py3-none-{each}\n" for each in platform.split("."))
     metadata = (

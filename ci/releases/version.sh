@@ -5,8 +5,8 @@
 # Any commit may become a release, so each must pass, and not only the last one before a tag.
 # Needs jq and zstd, but no history. Other checks keep the digests and the baselines up to date.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source ci/records.sh
+cd "$(dirname "$0")/../.."
+source ci/releases/records.sh
 
 [ $# = 0 ] || { echo "usage: $0; ci/record.sh records a release" >&2; exit 2; }
 version=$(version_in .)
@@ -28,11 +28,11 @@ rust_baseline_of() { echo "tests/stored/releases/$1/all-tests.json.zst"; }
 check_record() {
     local newest piece sum
     newest=$(headings | sed -n '/^[0-9]/{p;q;}')
-    [ "$newest" = "$released" ] || fail "the newest version in CHANGELOG.md is $newest, but ci/released.txt has $released: $remedy"
-    [[ $(recorded commit) =~ ^[0-9a-f]{40}$ ]] || fail "ci/released.txt lacks the commit of $released: restore the file"
-    [ -n "$(recorded digest)" ] || fail "ci/released.txt lacks the digests of $released: restore the file"
+    [ "$newest" = "$released" ] || fail "the newest version in CHANGELOG.md is $newest, but ci/releases/released.txt has $released: $remedy"
+    [[ $(recorded commit) =~ ^[0-9a-f]{40}$ ]] || fail "ci/releases/released.txt lacks the commit of $released: restore the file"
+    [ -n "$(recorded digest)" ] || fail "ci/releases/released.txt lacks the digests of $released: restore the file"
     for piece in $(pieces_of "$released"); do
-        [ -n "$(recorded "stored ${piece//\//\\/}")" ] || fail "ci/released.txt lacks $piece: restore the file"
+        [ -n "$(recorded "stored ${piece//\//\\/}")" ] || fail "ci/releases/released.txt lacks $piece: restore the file"
     done
     while read -r piece sum; do
         [ -e "$piece" ] || fail "$piece is missing, but belongs to a release: restore it"
@@ -44,7 +44,7 @@ check_record() {
 check_released_version() {
     local raise="raise the version in Cargo.toml" state='[.campaign.tests[].digest, .tests[].runs[][1]]'
     [ "$(headings | head -n 1)" = "$released" ] || fail "CHANGELOG.md has changes after $released: $raise"
-    diff <(recorded digest) ci/digests.txt >&2 || fail "ci/digests.txt differs from that of $released: $raise"
+    diff <(recorded digest) ci/checks/digests.txt >&2 || fail "ci/checks/digests.txt differs from that of $released: $raise"
     [ "$(zstd -dc "$(rust_baseline_of "$released")" | jq -c "$state")" = "$(jq -c "$state" ci/baseline.json)" ] ||
         fail "ci/baseline.json has other tests or runs than that of $released: $raise"
 }
@@ -69,8 +69,8 @@ check_new_version() {
     keeps_runs "$(rust_baseline_of "$released")" ci/baseline.json || require_warning Rust
     # Another version of Go always gives other runs. That is no change of raftlab.
     read -r go digest < <(recorded digest | grep '^go')
-    grep -q "^$go " ci/digests.txt || return 0
-    grep -qxF "$go $digest" ci/digests.txt || require_warning Go
+    grep -q "^$go " ci/checks/digests.txt || return 0
+    grep -qxF "$go $digest" ci/checks/digests.txt || require_warning Go
     if [ -e "$baselines/$version.json.zst" ]; then
         keeps_runs "$baselines/$released.json.zst" "$baselines/$version.json.zst" || require_warning Go
     fi

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What ci/record.sh and ci/version.sh both need to know about the record of a release, which is ci/released.txt.
+# What ci/record.sh and ci/releases/version.sh both need to know about the record of a release, which is ci/releases/released.txt.
 
 fail() {
     echo "$*" >&2
@@ -7,7 +7,7 @@ fail() {
 }
 
 # Prints the rest of each line of the record that begins with a word.
-recorded() { sed -n "s/^$1 //p" ci/released.txt; }
+recorded() { sed -n "s/^$1 //p" ci/releases/released.txt; }
 
 # Prints the version of the sources in a folder.
 version_in() { sed -n '/^version = /{s/.*"\(.*\)".*/\1/p;q;}' "$1/Cargo.toml"; }
