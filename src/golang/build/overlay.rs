@@ -91,3 +91,27 @@ pub(super) fn hash(bytes: &[u8]) -> u64 {
     hasher.write(bytes);
     hasher.finish()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Campaigns and records of problems store these hashes, but rustc-hash may change them in any version.
+    /// It has separate code for several ranges of lengths.
+    #[test]
+    fn hash_keeps_the_values_of_earlier_releases() {
+        let bytes = Vec::from_iter(0..=255);
+        let hashes = [0, 3, 7, 16, 17, 256].map(|length| format!("{:016x}", hash(&bytes[..length])));
+        assert_eq!(
+            hashes,
+            [
+                "f456d26876d72d91",
+                "8410de61d44c4d01",
+                "6e52f943146168ff",
+                "82ce919fcdef2b1a",
+                "1562c3eecc9a6631",
+                "f6c62204b3f98d1d"
+            ]
+        );
+    }
+}
