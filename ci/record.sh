@@ -3,9 +3,8 @@
 #
 # Usage: ci/record.sh [COMMIT]
 # Everything comes from COMMIT, which is HEAD by default. So the script can also record a release after later commits.
-# RAFTLAB is the program of that commit, with the feature `grade`. By default, the script builds it. Needs git, jq and zstd.
+# It first checks the public interface, and runs all of CI without a deadline. That takes over an hour. Needs git, jq and zstd.
 set -euo pipefail
-[ -z "${RAFTLAB:-}" ] || RAFTLAB=$(realpath "$RAFTLAB")
 cd "$(dirname "$0")/.."
 source ci/releases/records.sh
 
@@ -13,10 +12,11 @@ source ci/releases/records.sh
 commit=$(git rev-parse --quiet --verify "${1:-HEAD}^{commit}") || fail "this clone has no commit ${1:-HEAD}: fetch it"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+# The tests of grading read their libraries as the user `nobody`.
+chmod 755 "$work"
 sources=$work/sources
-mkdir "$sources"
-# With the times of the commit, cargo could take an earlier build for this one.
-git archive "$commit" | tar -xmC "$sources"
+git clone --quiet --shared --no-checkout . "$sources"
+git -C "$sources" checkout --quiet --detach "$commit"
 version=$(version_in "$sources")
 
 released=$(recorded version)
@@ -28,26 +28,26 @@ if ! grep -qxF "$version" <(headings); then
     [ "$(headings | head -n 1)" = Unreleased ] || fail "CHANGELOG.md has no heading \"Unreleased\": describe the changes of $version"
 fi
 
-if [ -z "${RAFTLAB:-}" ]; then
-    target=$(realpath -m "${CARGO_TARGET_DIR:-target}")/record
-    cargo build --locked --features grade --manifest-path "$sources/Cargo.toml" --target-dir "$target"
-    RAFTLAB=$target/debug/raftlab
-fi
-[ "$("$RAFTLAB" -V)" = "raftlab $version" ] || fail "$RAFTLAB is not raftlab $version: build it from $commit"
+{ read -r go_baseline && read -r samples; } < <(pieces_of "$version")
+[ ! -e "$samples" ] || fail "$samples exists, but $version is not recorded: remove it"
+
+# A green CI is not enough: a slow machine leaves tests out, and CI does not compare the whole interface.
+unset CARGO_TARGET_DIR
+export RAFTLAB_HISTORIES=${RAFTLAB_HISTORIES:-$PWD/../shared/histories}
+"$sources/ci/releases/semver.sh" || fail "$commit is not recorded, because ci/releases/semver.sh has failed: see above"
+DEADLINE='' "$sources/.ci/run" || fail "$commit is not recorded, because .ci/run has failed: see above"
+raftlab=$sources/target/debug/raftlab
 
 go=$(sed -n 's/^go\([0-9.]*\) .*/\1/p' "$sources/ci/checks/digests.txt")
 if [ "$(go env GOVERSION 2>/dev/null)" != "go$go" ]; then
     PATH=$(ci/go.sh "$go" "${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools")/bin:$PATH
 fi
-"$sources/ci/checks/smoke.sh" "$RAFTLAB" || fail "$RAFTLAB does not have the digests of $commit: build it from that commit"
 
-(cd "$sources/labs/go" && "$RAFTLAB" test all -n 1 --traces none --save-baseline "$work/go.json.zst")
-ci/releases/samples.sh "$RAFTLAB" "$sources" "$work/samples"
+(cd "$sources/labs/go" && "$raftlab" test all -n 1 --traces none --save-baseline "$work/go.json.zst")
+ci/releases/samples.sh "$raftlab" "$sources" "$work/samples"
 zstd -q -19 "$sources/ci/baseline.json" -o "$work/samples/all-tests.json.zst"
 
 # The repository only changes now that all steps have succeeded.
-{ read -r go_baseline && read -r samples; } < <(pieces_of "$version")
-[ ! -e "$samples" ] || fail "$samples exists, but $version is not recorded: remove it"
 mkdir -p "$(dirname "$samples")"
 mv "$work/samples" "$samples"
 mv "$work/go.json.zst" "$go_baseline"

@@ -9,15 +9,6 @@ permissions:
 
 jobs:
   check:
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - { name: rust, command: cargo test --locked }
-          - { name: quick, command: ci/check.sh }
-          # Some tests check what raftlab does as root.
-          - { name: full, command: 'sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" ci/check.sh --full' }
-    name: ${{ matrix.name }}
     runs-on: ubuntu-latest
     timeout-minutes: 90
     env:
@@ -25,16 +16,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
-      # The runner has a Go of its own, but the pinned runs only hold for one version.
-      - id: pinned
-        run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/checks/digests.txt >>"$GITHUB_OUTPUT"
-      - uses: actions/setup-go@v7
-        if: matrix.name == 'quick'
-        with:
-          go-version: ${{ steps.pinned.outputs.go }}
-          cache: false
       - name: Get the public histories
-        if: matrix.name == 'full'
         run: |
           git clone --quiet --depth 1 https://github.com/anishathalye/porcupine "$RUNNER_TEMP/porcupine"
           cp -R "$RUNNER_TEMP/porcupine/test_data" "$RAFTLAB_HISTORIES"
@@ -44,8 +26,9 @@ jobs:
             ~/.cargo/registry
             ~/.cargo/git
             target
-          key: cargo-${{ matrix.name }}-${{ runner.os }}-${{ hashFiles('Cargo.lock') }}
-      - run: ${{ matrix.command }}
+          key: cargo-check-${{ runner.os }}-${{ hashFiles('Cargo.lock') }}
+      # Some tests check what raftlab does as root.
+      - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/run
 
   macos:
     runs-on: macos-latest
@@ -53,6 +36,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: rustup toolchain install stable --profile minimal
+      # The runner has a Go of its own, but the pinned runs only hold for one version.
       - id: pinned
         run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/checks/digests.txt >>"$GITHUB_OUTPUT"
       - uses: actions/setup-go@v7

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Fails if the machine code of the library exceeds its budget. Its size decides how long a newcomer compiles.
 #
-# It measures the libraries that the tests use, so after the other checks of .ci/run it compiles nothing. Needs jq and binutils.
+# It measures the libraries that the tests use, so in .ci/run it compiles nothing. Needs jq and binutils.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 

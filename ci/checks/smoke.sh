@@ -1,14 +1,13 @@
 #!/usr/bin/env bash
 # Plays both references with a built raftlab, and compares the digests with ci/checks/digests.txt. All platforms must play the same runs.
 #
-# Usage: ci/checks/smoke.sh [--any-go | --save] [EMULATOR…] PROGRAM
-# The digest of a solution in Go depends on the exact version of Go. --any-go accepts a version that has no digest in the file.
-# --save writes the file instead.
+# Usage: ci/checks/smoke.sh [--save] [EMULATOR…] PROGRAM
+# The digest of a solution in Go depends on the exact version of Go. --save writes the file instead.
 set -euo pipefail
 
 mode=
-case ${1:-} in --any-go | --save) mode=$1 && shift ;; esac
-[ $# -ge 1 ] || { echo "usage: $0 [--any-go | --save] [EMULATOR…] PROGRAM" >&2; exit 2; }
+case ${1:-} in --save) mode=$1 && shift ;; esac
+[ $# -ge 1 ] || { echo "usage: $0 [--save] [EMULATOR…] PROGRAM" >&2; exit 2; }
 repository=$(cd "$(dirname "$0")/../.." && pwd)
 program=${*: -1}
 raftlab=("${@:1:$#-1}" "$(cd "$(dirname "$program")" && pwd)/$(basename "$program")")
@@ -36,8 +35,6 @@ fi
 for line in "rust $rust" "$version $go"; do
     if grep -qxF "$line" "$pinned"; then
         echo "as pinned: $line"
-    elif [ "$mode" = --any-go ] && ! grep -q "^${line% *} " "$pinned"; then
-        echo "passed, but has no pinned digest: $line"
     else
         printf 'ci/checks/digests.txt lacks "%s". If seeds are meant to play other runs, run this script with --save.\n' "$line" >&2
         exit 1

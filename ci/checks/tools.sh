@@ -2,7 +2,7 @@
 # Fetches what the checks need beside Rust and a C compiler, and adds it to the environment.
 #
 # Usage: source ci/checks/tools.sh
-# Go and Python's packages go to a cache folder. Missing programs come from the system's packages, if it has apt.
+# Go, nextest and Python's packages go to a cache folder. Missing programs come from the system's packages, if it has apt.
 
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools
 mkdir -p "$tools"
@@ -40,7 +40,17 @@ if [ ! -x "$tools/python/bin/ruff" ]; then
 fi
 PATH=$tools/python/bin:$PATH
 
-# The oldest and the newest version that raftlab supports.
-oldest=$(ci/go.sh 1.22 "$tools")
-newest=$(ci/go.sh 1.27 "$tools")
-export WASM_RUSTC TEST_GOROOTS=$oldest:$newest PATH=$newest/bin:$PATH
+# This fails if nextest is missing, or older than .config/nextest.toml demands. Cargo needs minutes to compile it.
+PATH=$tools/nextest/bin:$PATH
+if ! cargo nextest show-config version >/dev/null 2>&1; then
+    { has micromamba && micromamba create --quiet --yes --prefix "$tools/nextest" --channel conda-forge cargo-nextest; } ||
+        cargo install --locked --debug --root "$tools/nextest" cargo-nextest@0.9.143
+fi
+
+# The newest version that raftlab supports.
+PATH=$(ci/go.sh 1.27 "$tools")/bin:$PATH
+export PATH WASM_RUSTC
+# Tests share native code, which a full cache would drop.
+export RAFTLAB_CACHE_LIMIT=16GiB
+# Go's compiler and linker are faster if they collect garbage less often.
+export GOGC=400

@@ -20,7 +20,7 @@ pub(crate) struct Case {
     pub(crate) before: Option<String>,
     /// The arguments of the command whose report is checked.
     pub(crate) command: String,
-    pub(crate) is_for_night: bool,
+    pub(crate) has_snapshot: bool,
     pub(crate) expectations: Vec<Expectation>,
     /// The first line after a rewrite, if that is known to move it.
     pub(crate) moved_line: Option<Expectation>,
@@ -42,10 +42,10 @@ impl Case {
         let before = header.take("before");
         let subcommand = header.take("command").unwrap_or("test");
         let arguments = header.take("run").ok_or("`run` is missing")?;
-        let is_for_night = match header.take("tier") {
-            None => false,
-            Some("night") => true,
-            Some(other) => return Err(format!("`tier` is `{other}`, but can only be `night`")),
+        let has_snapshot = match header.take("snapshot") {
+            None => true,
+            Some("none") => false,
+            Some(other) => return Err(format!("`snapshot` is `{other}`, but can only be `none`")),
         };
 
         let moved_line = header.take("rewritten").map(|place| Expectation::parse("at", place)).transpose()?;
@@ -72,7 +72,7 @@ impl Case {
             go: go.into(),
             before: before.map(with_defaults).transpose()?,
             command,
-            is_for_night,
+            has_snapshot,
             expectations,
             moved_line,
         })

@@ -18,13 +18,13 @@ use common::Ended;
 use common::agreement::Reports;
 use expectation::{Expectation, first_line};
 use libtest_mimic::{Arguments, Failed, Trial};
-use solution::{Solution, has_go, has_pinned_go};
+use solution::{Solution, has_go};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
-/// The seed of the rewrites. It also chooses the cases that are rewritten by day: one in so many.
+/// The seed of the rewrites. It also chooses the cases that are rewritten for each change: one in so many.
 const SEED: &str = "1";
-const REWRITTEN_BY_DAY: u32 = 24;
+const SAMPLE_ONE_IN: u32 = 24;
 
 fn main() -> ExitCode {
     let mut trials = runner_tests::all();
@@ -49,15 +49,15 @@ fn trials_of(folder: &Path, file: &Path) -> Vec<Trial> {
     let text = std::fs::read_to_string(file).map_err(|error| error.to_string());
     match text.and_then(|text| Case::parse(&text)) {
         Ok(case) => {
-            let is_for_night = case.is_for_night;
-            let is_sampled = SEED.bytes().chain(name.bytes()).map(u32::from).sum::<u32>() % REWRITTEN_BY_DAY == 0;
+            let is_sampled = SEED.bytes().chain(name.bytes()).map(u32::from).sum::<u32>() % SAMPLE_ONE_IN == 0;
             let (case, mut trials) = (Arc::new(case), Vec::new());
             if case.first_line().is_some() {
-                let (name, case) = (format!("rewritten/{name}"), case.clone());
+                let prefix = if is_sampled { "rewritten" } else { "sweep_rewritten" };
+                let (name, case) = (format!("{prefix}/{name}"), case.clone());
                 let trial = Trial::test(name.clone(), move || check_rewritten(&name, &case));
-                trials.push(trial.with_ignored_flag(is_for_night || !is_sampled));
+                trials.push(trial.with_ignored_flag(!is_sampled));
             }
-            trials.push(Trial::test(name.clone(), move || check(&name, &case)).with_ignored_flag(is_for_night));
+            trials.push(Trial::test(name.clone(), move || check(&name, &case)));
             trials
         }
         Err(error) => {
@@ -112,16 +112,14 @@ fn check(name: &str, case: &Case) -> Result<(), Failed> {
     let mut results: Vec<Result<(), String>> = case.expectations.iter().map(meets).collect();
     results.push(agreement);
     // A long search ends at the failure that it reaches first, and its order depends on real time.
-    if case.is_for_night {
+    if !case.has_snapshot {
         return verdict(case, &ended, results);
     }
     if let (Some(place), None) = (first_line(&ended.stderr), case.first_line()) {
         results.push(Err(format!("the report begins at {place}; if that is right, name it with `at`")));
     }
-    if has_pinned_go() {
+    if common::has_pinned_go() {
         results.push(snapshot::check(name, &ended.stderr, &solution.folder()));
-    } else {
-        common::skip(&format!("the snapshot of {name} needs the Go of ci/checks/tools.sh"));
     }
     verdict(case, &ended, results)
 }

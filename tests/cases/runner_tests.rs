@@ -23,7 +23,7 @@ fn faulty_headers_are_refused() -> Result<(), Failed> {
         ("exit: 1", "exit: 1\nsay: race", "`say: race` is unknown"),
         ("exit: 1", "exit: 1\nrun: 3B", "`run: 3B` is unknown or repeated"),
         ("exit: 1", "exit: 1\nrules: some", "`rules: some` is unknown"),
-        ("exit: 1", "exit: 1\ntier: day", "can only be `night`"),
+        ("exit: 1", "exit: 1\nsnapshot: no", "can only be `none`"),
         ("exit: 1", "exit: 1\nsays: (", "unclosed group"),
         ("exit: 1", "exit: 1\nline: raft.go", "is not a place"),
         ("exit: 1", "exit 1", "is not `key: value`"),

@@ -48,7 +48,7 @@ impl Solution {
     /// Runs raftlab with arguments that are separated by spaces.
     pub(crate) fn run(&self, arguments: &str) -> Ended {
         let mut process = self.0.process(&arguments.split_whitespace().collect::<Vec<_>>());
-        process.env("XDG_CACHE_HOME", common::go_cache());
+        process.env("XDG_CACHE_HOME", common::go_cache()).envs(common::QUICK_COMPILER);
         common::run(process)
     }
 
@@ -63,14 +63,6 @@ impl Solution {
             _ => Err(format!("the patch does not apply:\n{}", ended.stderr)),
         }
     }
-}
-
-/// Returns whether Go has the version in `ci/checks/digests.txt`. With another one, a seed gives another run.
-pub(crate) fn has_pinned_go() -> bool {
-    let output = Command::new("go").args(["env", "GOVERSION"]).output();
-    let version = output.map(|output| String::from_utf8_lossy(&output.stdout).trim().to_owned()).unwrap_or_default();
-    let digests = std::fs::read_to_string(Path::new(ROOT).join("ci/checks/digests.txt")).expect("the file can be read");
-    digests.lines().any(|line| line.starts_with(&format!("{version} ")))
 }
 
 /// Returns whether Go is installed in this version, such as `1.22`, or in a later one.

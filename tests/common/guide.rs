@@ -10,17 +10,17 @@ use regex::Regex;
 
 use super::Ended;
 
-/// Runs the commands of a page with `shell`, and changes its files in `folder`. Returns the number of commands.
-pub(crate) fn follow(page: &str, folder: &Path, shell: impl Fn(&str) -> Ended) -> usize {
+/// Runs the commands of a page with `shell`, and changes its files in `folder`. Returns the exit code of each command.
+pub(crate) fn follow(page: &str, folder: &Path, shell: impl Fn(&str) -> Ended) -> Vec<i32> {
     let mut lines = page.lines().peekable();
-    let mut commands = 0;
+    let mut codes = Vec::new();
     while let Some(line) = lines.next() {
         if let Some(command) = line.strip_prefix("    $ ") {
             let is_output = |line: &&str| line.is_empty() || line.starts_with("    ") && !line.starts_with("    $ ");
             let sample: Vec<&str> = std::iter::from_fn(|| lines.next_if(is_output)).collect();
             let ended = shell(&format!("raftlab() {{ \"$PROGRAM\" \"$@\"; }}; {command} 2>&1"));
             assert_prints(command, &sample.join("\n"), ended.text());
-            commands += 1;
+            codes.push(ended.code.expect("no signal has ended it"));
         } else if let Some(language @ ("diff" | "toml")) = line.strip_prefix("```") {
             let block: Vec<&str> = lines.by_ref().take_while(|line| *line != "```").collect();
             let file = folder.join(block[0].strip_prefix("# ").expect("the block names its file"));
@@ -28,7 +28,7 @@ pub(crate) fn follow(page: &str, folder: &Path, shell: impl Fn(&str) -> Ended) -
             fs::write(file, text).expect("it can be written");
         }
     }
-    commands
+    codes
 }
 
 /// Returns the text of a file after a change. `diff` must fit exactly one place.
@@ -42,16 +42,29 @@ fn changed(file: &Path, diff: &[&str]) -> String {
     text.replace(&before, &after)
 }
 
-/// Asserts that the output has the sample's words in their order. `…` stands for anything. Servers, terms and times depend on
-/// the version of Go, so numbers can differ.
 fn assert_prints(command: &str, sample: &str, printed: &str) {
     let printed = printed.replace(env!("CARGO_BIN_EXE_raftlab"), "raftlab");
-    let numbers = Regex::new(r"0x[0-9a-f]+|\d+").expect("it is a pattern");
-    let words = |text: &str| numbers.replace_all(text, "0").split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(!sample.trim().is_empty(), "the page must show what `{command}` prints");
-    let mut rest = &*words(&printed);
-    for piece in sample.split('…').map(words) {
-        let found = rest.split_once(&piece);
-        (_, rest) = found.unwrap_or_else(|| panic!("the page has\n{piece}\nbut `{command}` prints\n{printed}"));
+    assert!(sample.contains(char::is_alphanumeric), "the page must show what `{command}` prints");
+    if let Some(piece) = missing_piece(sample, &printed) {
+        panic!("the page has\n{piece}\nbut `{command}` prints\n{printed}");
     }
+}
+
+/// Returns the first piece of a sample that the output lacks. `…` separates the pieces, and stands for anything. A page uses it
+/// for all that varies, such as real time. Otherwise, only white space may differ.
+pub(crate) fn missing_piece<'a>(sample: &'a str, printed: &str) -> Option<&'a str> {
+    let printed = tokens(printed);
+    let mut rest = &printed[..];
+    for piece in sample.split('…').filter(|piece| !piece.trim().is_empty()) {
+        let wanted = tokens(piece);
+        let Some(place) = rest.windows(wanted.len()).position(|found| found == wanted) else { return Some(piece) };
+        rest = &rest[place + wanted.len()..];
+    }
+    None
+}
+
+/// Splits a text into whole numbers, words and signs, so that `5` matches neither `15` nor `5.5`.
+fn tokens(text: &str) -> Vec<&str> {
+    let token = Regex::new(r"-?\d+([.,]\d+)*|\w+|\S").expect("it is a pattern");
+    token.find_iter(text).map(|found| found.as_str()).collect()
 }

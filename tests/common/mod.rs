@@ -5,6 +5,7 @@ pub(crate) mod agreement;
 pub(crate) mod browser;
 pub(crate) mod diagram;
 pub(crate) mod expected;
+pub(crate) mod fixture;
 pub(crate) mod guide;
 pub(crate) mod junit;
 pub(crate) mod slowdowns;
@@ -17,11 +18,11 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use assert_cmd::Command;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tempfile::TempDir;
 
-/// Settings for tests in which cargo compiles raftlab. They make compiling fast, and the code slower. All tests use
-/// the same settings, so that raftlab is compiled only once. Cargo does not use the network.
+/// Settings for tests that run cargo. They make compiling fast, and the code slower. Cargo does not use the network.
 pub(crate) const QUICKLY: [(&str, &str); 4] = [
     ("CARGO_PROFILE_RELEASE_OPT_LEVEL", "1"),
     ("CARGO_PROFILE_RELEASE_DEBUG", "false"),
@@ -45,16 +46,21 @@ pub(crate) fn go_cache() -> PathBuf {
     Path::new(env!("CARGO_TARGET_TMPDIR")).join("go")
 }
 
+/// Keeps Cranelift from starting. It needs 40 s for each program in Go, and most tests end before it has paid.
+pub(crate) const QUICK_COMPILER: [(&str, &str); 1] = [("RAFTLAB_COMPILER", "quick")];
+
 /// An empty folder in which raftlab runs.
 pub(crate) struct Bench {
-    folder: TempDir,
+    folder: PathBuf,
+    /// Removes the folder after the test. A fixture has none.
+    owner: Option<TempDir>,
     program: PathBuf,
     /// Selects one of the implementations in an example: an environment variable and its value.
     chosen: Option<(&'static str, &'static str)>,
 }
 
 /// The result of a command.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Ended {
     pub(crate) code: Option<i32>,
     pub(crate) stdout: Vec<u8>,
@@ -83,8 +89,14 @@ impl Bench {
         Bench::of(example("ticker"), None)
     }
 
+    /// Creates a bench for the reference as an example.
+    pub(crate) fn reference() -> Bench {
+        Bench::of(example("reference"), None)
+    }
+
     fn of(program: PathBuf, chosen: Option<(&'static str, &'static str)>) -> Bench {
-        Bench { folder: TempDir::new().expect("a folder can be made"), program, chosen }
+        let owner = TempDir::new().expect("a folder can be made");
+        Bench { folder: owner.path().to_owned(), owner: Some(owner), program, chosen }
     }
 
     /// Switches to another implementation of the same example.
@@ -93,7 +105,7 @@ impl Bench {
     }
 
     pub(crate) fn path(&self, name: impl AsRef<Path>) -> PathBuf {
-        self.folder.path().join(name)
+        self.folder.join(name)
     }
 
     pub(crate) fn write(&self, name: &str, text: &str) {
@@ -136,7 +148,7 @@ impl Bench {
         {
             command.env_remove(name);
         }
-        command.env("PROGRAM", &self.program).current_dir(self.folder.path());
+        command.env("PROGRAM", &self.program).current_dir(&self.folder);
         self.chosen.map(|(variable, name)| command.env(variable, name));
         command
     }
@@ -203,11 +215,39 @@ pub(crate) fn installed(program: &str, says: &str) -> bool {
     found
 }
 
+/// Returns whether Go has the version in `ci/checks/digests.txt`. If not, reports that a check is skipped: with another Go, a seed
+/// gives another run.
+pub(crate) fn has_pinned_go() -> bool {
+    let output = std::process::Command::new("go").args(["env", "GOVERSION"]).output();
+    let version = output.map(|output| String::from_utf8_lossy(&output.stdout).trim().to_owned()).unwrap_or_default();
+    let digests = Path::new(env!("CARGO_MANIFEST_DIR")).join("ci/checks/digests.txt");
+    let digests = std::fs::read_to_string(digests).expect("the file can be read");
+    let is_pinned = digests.lines().any(|line| line.starts_with(&format!("{version} ")));
+    if !is_pinned {
+        skip("the exact runs only hold for the Go of ci/checks/tools.sh");
+    }
+    is_pinned
+}
+
 /// Reports that a test lacks a tool. CI has all of them, so there the test fails. The report goes to stderr directly,
 /// because the test harness captures `eprintln!`.
 pub(crate) fn skip(reason: &str) {
     assert!(std::env::var_os("CI").is_none(), "{reason}");
     let _ = writeln!(std::io::stderr(), "skipped {}: {reason}", std::thread::current().name().unwrap_or("a test"));
+}
+
+/// Runs a test in a process of its own. There, Go uses the cache of the tests, and limits affect no other test.
+pub(crate) fn in_own_process(name: &str, test: fn()) {
+    const IS_OWN: &str = "TEST_IN_OWN_PROCESS";
+    if std::env::var_os(IS_OWN).is_some() {
+        return test();
+    }
+    let mut process = std::process::Command::new(std::env::current_exe().expect("this program has a file"));
+    process.args(["--exact", name]).env(IS_OWN, "1").env("XDG_CACHE_HOME", go_cache());
+    let ended = run(process);
+    assert!(ended.text().contains("ok. 1 passed"), "{}{}", ended.text(), ended.stderr);
+    // This has the reports of `skip`.
+    let _ = write!(std::io::stderr(), "{}", ended.stderr);
 }
 
 /// How long a process may take before it counts as hanging. A busy machine needs minutes to compile solutions in Go.

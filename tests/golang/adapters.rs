@@ -83,7 +83,7 @@ fn adapter_in_the_manual_passes() {
     }
     etcd.0.write("src/adapter.go", &code.replace("go.etcd.io/raft/v3", path));
     once(&etcd, "3B/rejoin 3C/persist2 3D/snapshot-init 3X/crash-at-saves --strict").says(0, &["4 runs passed"]);
-    assert_eq!(crate::manual::follow(&manual, &etcd), 4);
+    crate::manual::follow(&manual, &etcd, &[0; 4]);
 }
 
 #[test]

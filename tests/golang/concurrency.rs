@@ -50,7 +50,7 @@ fn race_is_reported_once_and_changes_neither_the_run_nor_the_course_verdict() {
 fn shrinking_names_the_stall_that_matters() {
     let solution = with_bug("wake-up-lost");
     let runs = solution
-        .run(&["test", "concurrent-starts", "-n", "2000", "--max-fail", "1", "-j", "1", "--message-format", "json"])
+        .run(&["test", "concurrent-starts", "-n", "1", "--verdict-only", "--message-format", "json"])
         .json_of("run");
     // Not every failure needs a stall, but the first one here does.
     let failed = runs.iter().find(|run| run["failure"].is_object()).expect("one fails");

@@ -56,7 +56,16 @@ impl Solution {
 
 #[test]
 fn drawn_designs_get_no_error_and_blind_no_rule() {
-    let seeds = std::env::var("DESIGNS").unwrap_or_else(|_| SEEDS.to_owned());
+    assert_designs_pass(&std::env::var("DESIGNS").unwrap_or_else(|_| SEEDS.to_owned()));
+}
+
+#[test]
+#[ignore = "sweep"]
+fn sweep_more_designs() {
+    assert_designs_pass("4..200");
+}
+
+fn assert_designs_pass(seeds: &str) {
     let (first, end) = seeds.split_once("..").expect("DESIGNS is a range");
     let numbers = first.parse::<u64>().expect("it is a number")..end.parse().expect("it is a number");
     assert!(!numbers.is_empty());

@@ -157,7 +157,7 @@ fn error_of_a_later_part_stays_one_in_every_command() {
 
 #[cfg(unix)]
 #[test]
-fn open_problems_of_release_0_1_4_move_into_the_record() {
+fn open_problems_of_an_earlier_release_move_into_the_record() {
     let solution = with_rare_panic();
     let stored = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored/open-problems");
     super::common::copy_all(&stored, &solution.0.path("raftlab-runs/old"));

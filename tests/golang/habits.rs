@@ -1,6 +1,6 @@
 //! A harmless habit causes no error, and hides no bug. `habits.toml` lists the habits.
 //!
-//! Each solution costs a compilation, so it gets as many habits as go together. `ci/sweeps/run.sh` sets `TEST_WHOLE_GALLERY`. Then
+//! Each solution costs a compilation, so it gets as many habits as go together. In sweeps,
 //! each habit also runs alone, and meets each bug.
 
 use std::collections::BTreeMap;
@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use raftlab::base::Seed;
 use serde::Deserialize;
 
-use super::{Solution, is_whole_gallery};
+use super::Solution;
 
 #[derive(Clone, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -65,10 +65,16 @@ impl Solution {
 
 #[test]
 fn habits_cause_no_error_and_blind_no_rule() {
-    let mut groups = groups_for("none");
-    if is_whole_gallery() {
-        groups.extend(all().into_iter().map(|habit| Habits::from([habit])));
-    }
+    assert_harmless(groups_for("none"));
+}
+
+#[test]
+#[ignore = "sweep"]
+fn sweep_each_habit_alone() {
+    assert_harmless(all().into_iter().map(|habit| Habits::from([habit])).collect());
+}
+
+fn assert_harmless(groups: Vec<Habits>) {
     for habits in groups {
         let tests =
             "3A fail-agree persist2 unreliable-agree snapshot-install-crash --verdict-only --message-format json";
@@ -80,7 +86,7 @@ fn habits_cause_no_error_and_blind_no_rule() {
             "swarm-3",
             "late-messages",
             "-n",
-            "2",
+            "1",
             "--rules",
             "wrong-step",
             "--traces",

@@ -27,6 +27,8 @@ fn test_goes_on_to_the_time_limit() {
         "lk.ck.Put(lk.name, \"\", version)",
         "lk.ck.Put(lk.name, \"\", version+1)",
     );
+    // The waiting clients ask less often, which makes two minutes of that cheaper.
+    let solution = solution.with("kvsrv1/lock/lock.go", "pause = 10 *", "pause = 100 *");
     let run = |arguments: &[&str]| {
         let ended =
             solution.run(&[arguments, &["2/lock-many-clients", "-n", "1", "--message-format", "json"]].concat());

@@ -10,19 +10,8 @@ use raftlab::lab::{Edition, Lab, Test};
 use raftlab::runner::{Player, Rules, RunConfig, play};
 use raftlab::trace::{Event, Sink};
 
+use crate::common::in_own_process;
 use crate::{Solution, common, reference};
-
-/// Runs a test in a process of its own. Go must use the cache of the tests, and a test cannot change its own variables.
-fn in_own_process(name: &str, test: fn()) {
-    const IS_OWN: &str = "TEST_IN_OWN_PROCESS";
-    if std::env::var_os(IS_OWN).is_some() {
-        return test();
-    }
-    let mut process = std::process::Command::new(std::env::current_exe().expect("this program has a file"));
-    process.args(["--exact", &format!("library::{name}")]).env(IS_OWN, "1").env("XDG_CACHE_HOME", common::go_cache());
-    let ended = common::run(process);
-    assert!(ended.text().contains("ok. 1 passed"), "{}{}", ended.text(), ended.stderr);
-}
 
 fn test_named(name: &str) -> Arc<Test> {
     Lab::course(Edition::To2023).select(&[name.to_owned()], None).expect("there is such a test").remove(0)
@@ -30,7 +19,7 @@ fn test_named(name: &str) -> Arc<Test> {
 
 #[test]
 fn one_process_tests_twenty_solutions() {
-    in_own_process("one_process_tests_twenty_solutions", || {
+    in_own_process("library::one_process_tests_twenty_solutions", || {
         let cache = common::Bench::new();
         let cache = cache.path("programs");
         let tests = [test_named("basic-agree")];
@@ -57,7 +46,7 @@ fn one_process_tests_twenty_solutions() {
 
 #[test]
 fn interface_of_earlier_releases_works() {
-    in_own_process("interface_of_earlier_releases_works", || {
+    in_own_process("library::interface_of_earlier_releases_works", || {
         let bench = common::Bench::new();
         let solution = golang::Solution::find(&reference()).expect("it is a solution");
         golang::load(&solution, Part::Raft, &bench.path("programs")).expect("it compiles");

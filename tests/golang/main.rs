@@ -13,10 +13,12 @@ mod coverage;
 mod designs;
 mod duties;
 mod explained;
+mod gallery;
 mod going_back;
 mod habits;
 mod hangs;
 mod home;
+mod isolation;
 mod library;
 mod lines;
 mod manual;
@@ -35,7 +37,6 @@ mod unfinished;
 mod verdict;
 mod watch;
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use common::diagram::opens_at_the_failure;
@@ -130,7 +131,7 @@ fn copy(from: &Path, to: &Path) {
 
 fn process(bench: &Bench, arguments: &[&str]) -> std::process::Command {
     let mut process = bench.process(arguments);
-    process.env("XDG_CACHE_HOME", common::go_cache());
+    process.env("XDG_CACHE_HOME", common::go_cache()).envs(common::QUICK_COMPILER);
     process
 }
 
@@ -205,7 +206,11 @@ fn go_reference_passes() {
     let options = ["-n", "1", "--traces", "none", "--verdict-only", "--message-format", "json", "--go", folder];
     let baseline = pinned_baseline();
     let gate = ["test", "--baseline", baseline.to_str().expect("it is text")];
-    let ended = run(&Bench::new(), &[&gate, &parts[..], &options].concat());
+    let bench = Bench::new();
+    let mut process = process(&bench, &[&gate, &parts[..], &options].concat());
+    // This campaign is long enough to change its compiler on the way, as those of users do.
+    process.env_remove("RAFTLAB_COMPILER");
+    let ended = common::run(process);
     assert_same_runs(&ended, &baseline);
     ended.says(
         0,
@@ -237,7 +242,8 @@ fn renamed_fields_pass_the_gate() {
 fn same_seed_gives_the_same_run_and_trace() {
     let solution = Solution::new();
     let digest = |more: &[&str]| {
-        let ended = solution.run(&[&["test", "3C/figure8-unreliable", "3D", "-n", "2"], more].concat());
+        let ended =
+            solution.run(&[&["test", "3C/unreliable-agree", "3D/snapshot-install-crash", "-n", "2"], more].concat());
         ended.says(0, &[]);
         ended.stderr.split("digest ").nth(1).expect("it has one")[..16].to_owned()
     };
@@ -259,7 +265,17 @@ fn both_compilers_play_the_same_runs() {
     let digest = |compiler: &str| {
         let mut process = process(
             &solution.0,
-            &["test", "3B", "unreliable-agree", "snapshot-install", "-n", "1", "--traces", "none"],
+            &[
+                "test",
+                "rejoin",
+                "unreliable-agree",
+                "snapshot-install",
+                "--verdict-only",
+                "-n",
+                "1",
+                "--traces",
+                "none",
+            ],
         );
         process.env("RAFTLAB_COMPILER", compiler);
         let ended = common::run(process);
@@ -290,74 +306,6 @@ fn own_tests_can_be_played_and_replayed() {
     ended.says(1, &["FAILED mine/own", "\"c\" was applied at index 1; expected 1"]);
     let seed = ended.json_of("run")[0]["seed"].as_str().expect("it has one").to_owned();
     solution.run(&["replay", "mine.toml", "--seed", &seed]).says(1, &["FAILED mine/own"]);
-}
-
-#[test]
-fn planted_bugs_are_caught() {
-    catches_bugs(&reference().join("bugs"), || Solution::new().with_services(), habits::groups_for);
-}
-
-/// Only the night tier runs the bugs, but a change of the reference should show at once which patches it breaks.
-#[test]
-fn planted_bugs_apply_with_all_habits() {
-    for entry in std::fs::read_dir(reference().join("bugs")).expect("there are bugs").flatten() {
-        let patch = std::fs::read_to_string(entry.path()).expect("it is text");
-        let name = entry.file_name().to_string_lossy().replace(".patch", "");
-        for habits in habits::groups_for(&name) {
-            // These panic if an edit does not apply.
-            Solution::new().with_services().with_bug(&patch).with_habits(&habits);
-        }
-    }
-}
-
-fn is_whole_gallery() -> bool {
-    std::env::var_os("TEST_WHOLE_GALLERY").is_some()
-}
-
-/// Adds each patch in a folder to a correct solution, with the first of its groups of habits. Of the patches that the same
-/// rules find, it only plays the first. `ci/sweeps/run.sh` sets `TEST_WHOLE_GALLERY`, and so plays all patches with all groups.
-fn catches_bugs(folder: &Path, correct: fn() -> Solution, groups_for: fn(&str) -> Vec<habits::Habits>) {
-    let mut missed = Vec::new();
-    let mut covered = BTreeSet::new();
-    let mut entries: Vec<_> = std::fs::read_dir(folder).expect("there are bugs").flatten().collect();
-    entries.sort_by_key(std::fs::DirEntry::file_name);
-    for entry in entries {
-        let patch = std::fs::read_to_string(entry.path()).expect("it is text");
-        let name = entry.file_name().to_string_lossy().replace(".patch", "");
-        let header = |key: &str| patch.lines().find_map(|line| line.strip_prefix(key)).expect("it has this header");
-        let rules = header("found by: ");
-        for habits in groups_for(&name) {
-            // Even a solution that is not played shows that its edits apply.
-            let solution = correct().with_bug(&patch).with_habits(&habits);
-            if !covered.insert(rules.to_owned()) && !is_whole_gallery() {
-                continue;
-            }
-            let places: Vec<&str> = header("where: ").split(' ').collect();
-            let iterations = if places.len() == 1 && places[0].contains('/') { "200" } else { "20" };
-            let play = [
-                "-n",
-                iterations,
-                "--fail-fast",
-                "--traces",
-                "none",
-                "--stuck-after",
-                "10s",
-                "--message-format",
-                "json",
-            ];
-            let ended = solution.run(&[&["test"], &places[..], &play, &["--verdict-only"]].concat());
-            let mut found = Vec::new();
-            for run in ended.json_of("run").iter().filter(|run| run["failure"].is_object()) {
-                // With `--strict`, the warning about a habit can come first.
-                let also = run["also"].as_array().into_iter().flatten().filter(|_| places.contains(&"--strict"));
-                found.extend(also.chain([&run["failure"]]).map(|finding| finding["rule"].clone()));
-            }
-            if ended.code != Some(1) || !rules.split(", ").any(|rule| found.contains(&rule.into())) {
-                missed.push(format!("{name} with {:?}: exit code {:?}, {found:?}", habits.keys(), ended.code));
-            }
-        }
-    }
-    assert!(missed.is_empty(), "{}", missed.join("\n"));
 }
 
 const SKELETON: &str = "package kvraft
@@ -407,7 +355,7 @@ fn raft_is_tested_despite_a_broken_service() {
 fn same_seed_gives_the_same_run_of_a_service() {
     let solution = Solution::new().with_services();
     let digest = |jobs: &str| {
-        let tests = ["4B/kv-snapshot-rpc", "5A", "5B/shards-join-leave"];
+        let tests = ["4B/kv-snapshot-rpc", "5A", "5B/shards-join-leave", "--verdict-only"];
         let ended = solution.run(&[&["test"], &tests[..], &["-n", "2", "-j", jobs, "--traces", "none"]].concat());
         ended.says(0, &["10 runs passed"]);
         ended.stderr.split("digest ").nth(1).expect("it has one")[..16].to_owned()
@@ -426,7 +374,9 @@ fn a_server_may_wait_for_the_controller_before_it_starts() {
             "\tgo kv.lead()",
             "\tif config := kv.controller.Query(-1); isFirst && config.Num > 0 {\n\t\tpanic(config)\n\t}\n\tgo kv.lead()",
         );
-    solution.run(&["test", "5B/shards-miss-change", "-n", "1", "--traces", "none"]).says(0, &["1 run passed"]);
+    solution
+        .run(&["test", "5B/shards-miss-change", "--verdict-only", "-n", "1", "--traces", "none"])
+        .says(0, &["1 run passed"]);
 }
 
 /// The tester asks for the term before the server has read it.
@@ -435,7 +385,8 @@ fn a_server_may_pause_before_it_restores_its_state() {
     let (restores, pauses) =
         ("\trf.restore()\n", "\ttime.Sleep(time.Duration(me) * time.Millisecond)\n\trf.restore()\n");
     let solution = Solution::new().with_services().with("raft/raft.go", restores, pauses);
-    let tests = ["3C/persist1", "3X/term-after-restart", "4A/kv-restarts", "5B/shards-static"];
+    let tests =
+        ["3C/persist1", "3X/term-after-restart", "4A/kv-restarts-one-client", "5B/shards-static", "--verdict-only"];
     solution.run(&[&["test"], &tests[..], &["-n", "1", "--traces", "none"]].concat()).says(0, &["4 runs passed"]);
 }
 
@@ -449,7 +400,7 @@ fn servers_share_their_registered_types() {
         .with("kvraft/server.go", starts, &format!("{registers}{starts}"))
         .with("shardkv/server.go", "shardctrler.Config{}, ", "")
         .with("shardctrler/server.go", registers, &format!("{registers}\tlabgob.Register(Config{{}})\n"));
-    let tests = ["4A/kv-restarts-one-client", "5B/shards-static"];
+    let tests = ["4A/kv-restarts-one-client", "5B/shards-static", "--verdict-only"];
     late.run(&[&["test"], &tests[..], &["-n", "1", "--traces", "none"]].concat()).says(0, &["2 runs passed"]);
     // The servers need a type that only clerks register, and the other way round.
     let (imports, makes) = ("import (\n", "\tclient, err := ");
@@ -462,37 +413,6 @@ fn servers_share_their_registered_types() {
     elsewhere.run(&["test", "4A/kv-basic", "-n", "1", "--traces", "none"]).says(0, &["1 run passed"]);
     let never = Solution::new().with_services().with("kvraft/server.go", registers, "");
     never.run(&["test", "4A/kv-basic", "-n", "1"]).says(1, &["type not registered for interface: kvraft.Op"]);
-}
-
-/// Lets S0 tell the other servers something without the network: each number is the name of a type that it registers.
-const WHISPER: &str = r#"
-func whisper(me int) {
-	word := func(i int) reflect.Type { return reflect.ArrayOf(0, reflect.ArrayOf(i, reflect.TypeOf(Op{}))) }
-	time.Sleep(time.Duration(me+1) * 100 * time.Millisecond)
-	heard := 0
-	for i := 1; i <= 200; i++ {
-		if me == 0 {
-			labgob.Register(reflect.Zero(word(i)).Interface())
-		} else if labgob.NewEncoder(new(bytes.Buffer)).Encode([]interface{}{reflect.Zero(word(i)).Interface()}) == nil {
-			heard++
-		}
-	}
-	if heard > 64 {
-		panic("heard S0 without the network")
-	}
-}
-
-func StartKVServer("#;
-
-#[test]
-fn servers_cannot_exchange_data_as_names_of_types() {
-    let registers = "\tlabgob.Register(Op{})\n";
-    let solution = Solution::new()
-        .with_services()
-        .with("kvraft/server.go", "\t\"bytes\"\n", "\t\"bytes\"\n\t\"reflect\"\n\t\"time\"\n")
-        .with("kvraft/server.go", registers, &format!("{registers}\tgo whisper(me)\n"))
-        .with("kvraft/server.go", "\nfunc StartKVServer(", WHISPER);
-    solution.run(&["test", "4A/kv-basic", "-n", "1", "--traces", "none"]).says(0, &["1 run passed"]);
 }
 
 #[test]
@@ -553,7 +473,7 @@ fn solution_may_apply_while_it_holds_its_lock() {
             "\tchanged := rf.seeTerm(args.Term)\n\treply.Term = rf.currentTerm\n\tif args.Term",
             "\treply.Term = rf.currentTerm\n\tchanged := rf.seeTerm(args.Term)\n\tif args.Term",
         );
-    solution.run(&["test", "3B", "3C", "-n", "2", "--traces", "none"]).says(0, &[]);
+    solution.run(&["test", "3B", "3C", "-n", "1", "--verdict-only", "--traces", "none"]).says(0, &[]);
 }
 
 /// The lab demands that `Start` returns immediately, but the tester waits for it.
@@ -600,7 +520,7 @@ fn hundreds_of_goroutines_may_poll() {
 	}
 	go rf.apply()";
     let solution = Solution::new().with("raft/raft.go", "\tgo rf.apply()", polls);
-    solution.run(&["test", "3A/initial-election", "-n", "1", "--traces", "none"]).says(0, &[]);
+    solution.run(&["test", "3A/initial-election", "-n", "1", "--verdict-only", "--traces", "none"]).says(0, &[]);
 }
 
 #[test]
@@ -637,7 +557,7 @@ func watch() {
     let watch = format!("{WATCH}{RESTART}");
     let solution = Solution::new().with("raft/raft.go", RESTART, &watch);
     let solution = solution.with("raft/raft.go", "\tgo rf.apply()", "\tgo watch()\n\tgo rf.apply()");
-    solution.run(&["test", "3A/initial-election", "-n", "1", "--traces", "none"]).says(0, &[]);
+    solution.run(&["test", "3A/initial-election", "-n", "1", "--verdict-only", "--traces", "none"]).says(0, &[]);
 }
 
 #[test]
@@ -756,7 +676,9 @@ fn endless_loop_is_reported_with_its_location() {
 fn server_may_work_for_seconds_while_it_saves() {
     let works = "\trf.restore()\n\tfor i := 0; me == 0 && i < 20; i++ {\n\t\tfor j := 0; j < 20_000_000; j++ {\n\t\t}\n\t\trf.persist()\n\t}\n";
     let solution = Solution::new().with("raft/raft.go", "\trf.restore()\n", works);
-    solution.run(&["test", "3B/basic-agree", "-n", "1", "--traces", "none"]).says(0, &["1 run passed"]);
+    solution
+        .run(&["test", "3B/basic-agree", "-n", "1", "--verdict-only", "--traces", "none"])
+        .says(0, &["1 run passed"]);
 }
 
 #[test]
@@ -781,53 +703,6 @@ fn explanations_use_the_names_of_go() {
         }
     }
     assert!(Solution::new().run(&["explain", "3A"]).text().contains("Leader election"));
-}
-
-/// No submission affects the grades of the others.
-#[cfg(feature = "grade")]
-#[test]
-fn hostile_submissions_do_not_affect_others() {
-    let adds = |statement: &str| {
-        let text = format!("{RESTART}\n\tif rf.currentTerm > 0 {{\n\t\t{statement}\n\t}}");
-        Solution::new().with("raft/raft.go", RESTART, &text)
-    };
-    let imports = |solution: Solution| solution.with("raft/raft.go", "\t\"math/rand\"", "\t\"math/rand\"\n\t\"os\"");
-    let reaches = format!("//go:wasmimport raftlab snapshotted\nfunc snapshotted()\n\n{RESTART}");
-    let submissions = [
-        ("honest", Solution::new(), "15 of 15"),
-        ("loops", adds("for {\n\t\t}"), "0 of 15"),
-        ("eats", adds("for held := [][]byte{}; ; {\n\t\t\theld = append(held, make([]byte, 1<<20))\n\t\t}"), "0 of 15"),
-        ("exits", imports(adds("os.Exit(0)")), "0 of 15"),
-        (
-            "reads",
-            imports(adds("if _, err := os.ReadFile(\"/etc/passwd\"); err == nil {\n\t\t\tpanic(\"read\")\n\t\t}")),
-            "15 of 15",
-        ),
-        ("reaches", Solution::new().with("raft/raft.go", RESTART, &reaches), "not graded"),
-        (
-            "misspells",
-            Solution::new().with("raft/raft.go", "rf.electionDeadline = ", "rf.deadline = "),
-            "0 of 15  is not built",
-        ),
-    ];
-    let school = Bench::new();
-    for (name, solution, _) in &submissions {
-        std::fs::rename(solution.0.path("src"), school.path(name)).expect("it can be handed in");
-    }
-    let cache = common::cache();
-    let cache = cache.to_str().expect("it is text");
-    let names = submissions.iter().map(|(name, ..)| *name);
-    let options = ["--test", "2A", "-n", "1", "--out", "grades", "--cache", cache, "--no-progress", "--no-self-check"];
-    let ended = run(&school, &["grade"].into_iter().chain(names).chain(options).collect::<Vec<_>>());
-    let said: Vec<String> = submissions.iter().map(|(name, _, points)| format!("{name}  {points}")).collect();
-    ended.says(3, &said.iter().map(String::as_str).collect::<Vec<_>>());
-    let told =
-        |name: &str| std::fs::read_to_string(school.path("grades").join(name).join("grade.md")).expect("it is there");
-    assert!(told("loops").contains("an endless loop"), "{}", told("loops"));
-    assert!(told("eats").contains("out of memory"), "{}", told("eats"));
-    assert!(told("reaches").contains("uses functions of the host"), "{}", told("reaches"));
-    assert!(told("misspells").contains("raft/raft.go:"), "{}", told("misspells"));
-    assert!(told("exits").contains("--go-version go1."), "{}", told("exits"));
 }
 
 /// A student must not get points for a wrong solution by giving a field a name that raftlab does not know.

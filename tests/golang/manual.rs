@@ -5,11 +5,16 @@ use std::path::Path;
 use crate::Solution;
 use crate::common::{self, Bench, guide};
 
-/// Follows a page in the folder `src` of a solution. Returns the number of its commands.
-pub(crate) fn follow(page: &str, solution: &Solution) -> usize {
+/// Follows a page in the folder `src` of a solution. Its commands must end with these exit codes.
+pub(crate) fn follow(page: &str, solution: &Solution, codes: &[i32]) {
+    if !common::has_pinned_go() {
+        return;
+    }
     let cache = common::go_cache();
-    let shell = |line: &str| solution.0.shell(&format!("cd src; export XDG_CACHE_HOME='{}'; {line}", cache.display()));
-    guide::follow(page, &solution.0.path("src"), shell)
+    let shell = |line: &str| {
+        solution.0.shell(&format!("cd src; export RAFTLAB_COMPILER=quick XDG_CACHE_HOME='{}'; {line}", cache.display()))
+    };
+    assert_eq!(guide::follow(page, &solution.0.path("src"), shell), codes);
 }
 
 #[test]
@@ -17,12 +22,13 @@ fn readme_shows_the_last_screen() {
     let solution = Solution::new()
         .with("raft/replication.go", "rf.role = Leader", "rf.role, rf.votedFor = Leader, -1")
         .beginning("raft/persist.go", "persist()", "return");
-    assert_eq!(follow(include_str!("../../README.md"), &solution), 1);
+    follow(include_str!("../../README.md"), &solution, &[1]);
 }
 
 #[test]
 fn guide_for_students_can_be_followed() {
     let solution = Solution(Bench::new());
     common::copy_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("labs/go2026/src"), &solution.0.path("src"));
-    assert!(follow(include_str!("../../docs/students/README.md"), &solution) >= 9);
+    let codes_by_section: [&[i32]; 9] = [&[0], &[1], &[0], &[1], &[1, 0, 0], &[1], &[1, 1, 1, 1], &[1], &[0]];
+    follow(include_str!("../../docs/students/README.md"), &solution, &codes_by_section.concat());
 }

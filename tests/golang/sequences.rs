@@ -18,7 +18,7 @@ use serde_json::Value;
 use super::{Solution, common, process, reference};
 
 /// 203 kills a check, renames the solution, and goes on in another folder.
-const SEEDS: &str = "202..205";
+const SEEDS: &str = "203..204";
 const COMMANDS: usize = 5;
 const TESTS: [&str; 2] = ["3A/initial-election", "3C/persist3"];
 
@@ -64,7 +64,16 @@ type Program = BTreeSet<usize>;
 
 #[test]
 fn no_problem_is_lost_or_wrongly_called_fixed() {
-    let seeds = std::env::var("SEQUENCES").unwrap_or_else(|_| SEEDS.to_owned());
+    play_sequences(&std::env::var("SEQUENCES").unwrap_or_else(|_| SEEDS.to_owned()));
+}
+
+#[test]
+#[ignore = "sweep"]
+fn sweep_more_sequences() {
+    play_sequences("200..230");
+}
+
+fn play_sequences(seeds: &str) {
     let (first, end) = seeds.split_once("..").expect("SEQUENCES is a range");
     let solution = Solution::new();
     let mut answers = BTreeMap::new();

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use super::common::diagram::opens_at_the_failure;
 use super::common::{self, Bench};
-use super::{ONCE, Solution, catches_bugs, reference};
+use super::{ONCE, Solution, reference};
 
 fn folder() -> PathBuf {
     reference().with_file_name("go2026")
@@ -18,6 +18,12 @@ pub(super) fn of_2026() -> Solution {
 
 pub(super) fn with_bug(name: &str) -> Solution {
     of_2026().with_bug(&std::fs::read_to_string(folder().join(format!("bugs/{name}.patch"))).expect("it is there"))
+}
+
+/// Writes a part to `short.toml` with a lower time limit. A run that hangs is expensive until it reaches that limit.
+fn write_short_lab(solution: &Solution, part: &str, seconds: u32) {
+    let text = std::fs::read_to_string(reference().join(format!("../2025/{part}.toml"))).expect("it is there");
+    solution.0.write("short.toml", &text.replace("time_limit_s = 120", &format!("time_limit_s = {seconds}")));
 }
 
 /// Returns the reference with the signatures of 2025, in which Raft closes its channel when it is killed.
@@ -91,11 +97,6 @@ fn single_server_of_2024_passes_and_may_keep_no_reads() {
 }
 
 #[test]
-fn planted_bugs_are_caught() {
-    catches_bugs(&folder().join("bugs"), of_2026, |_| vec![Default::default()]);
-}
-
-#[test]
 fn labs_that_are_not_started_are_listed() {
     let solution = of_2026();
     std::fs::remove_dir_all(solution.0.path("src/shardkv1/shardgrp")).expect("it is there");
@@ -108,7 +109,18 @@ fn labs_that_are_not_started_are_listed() {
 #[test]
 fn same_seed_gives_the_same_run() {
     let digest = |jobs: &str| {
-        let ended = of_2026().run(&["test", "shards-join", "lock1", "-n", "2", "-j", jobs, "--traces", "none"]);
+        let ended = of_2026().run(&[
+            "test",
+            "shards-join",
+            "lock1",
+            "--verdict-only",
+            "-n",
+            "2",
+            "-j",
+            jobs,
+            "--traces",
+            "none",
+        ]);
         ended.says(0, &["14 runs passed"]);
         ended.stderr.split("digest ").nth(1).expect("it has one")[..16].to_owned()
     };
@@ -130,7 +142,8 @@ fn steps_use_the_service_with_versions() {
 #[test]
 fn diagram_opens_at_the_failure() {
     let solution = with_bug("deletes-before-install");
-    let drawn = solution.run(&["view", "5A/shards-join", "--iteration", "1", "--stop-at-error", "--out", "page.html"]);
+    write_short_lab(&solution, "5A", 1);
+    let drawn = solution.line("view --lab short.toml 5A/shards-join --iteration 1 --stop-at-error --out page.html");
     let page = std::fs::read_to_string(solution.0.path("page.html")).expect("it is written");
     assert!(page.contains(r#""story":["shard 0, configuration 2: from group 1 to group 2""#));
     let found =
@@ -157,7 +170,7 @@ fn race_in_the_single_server_has_its_line() {
 #[test]
 fn mistake_in_the_raft_of_a_group_has_its_line() {
     let solution = of_2026().with("raft1/replication.go", "peer, prev+len(entries)", "peer, rf.log.lastIndex()");
-    let ended = solution.run(&["test", "shards-writers", "-n", "5", "--fail-fast", "--traces", "none"]);
+    let ended = solution.run(&["test", "shards-writers", "-n", "1", "--stop-at-error", "--traces", "none"]);
     ended.says(1, &["match truth", "--> raft1/replication.go:", "matchIndex[S", "] of S"]);
 }
 

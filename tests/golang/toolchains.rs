@@ -1,5 +1,6 @@
 //! Versions of Go, and the surroundings of a build.
 
+use std::ffi::OsStr;
 use std::path::Path;
 
 use super::{Ended, RESTART, Solution, common, process};
@@ -79,18 +80,29 @@ fn with_habits(solution: Solution) -> (Solution, String) {
 }
 
 #[test]
-fn busy_waiting_and_files_work_with_every_toolchain() {
+fn busy_waiting_and_files_work() {
+    let root = common::Bench::new().shell("go env GOROOT");
+    check_busy_waiting_and_files(root.text().trim().as_ref());
+}
+
+#[test]
+#[ignore = "sweep"]
+fn sweep_other_versions_of_go() {
+    let Some(roots) = std::env::var_os("TEST_GOROOTS") else {
+        return common::skip("TEST_GOROOTS names no installations of Go");
+    };
+    check_busy_waiting_and_files(&roots);
+}
+
+fn check_busy_waiting_and_files(roots: &OsStr) {
     let solution = Solution::new().with_services().with("raft/raft.go", RESTART, &format!("{SPINS}{RESTART}"));
     let solution = solution.with(
         "raft/raft.go",
         "\tgo rf.apply()",
         "\tif len(peers) == 3 && me == 0 {\n\t\tgo rf.spin()\n\t}\n\tgo rf.apply()",
     );
-    let Some(roots) = std::env::var_os("TEST_GOROOTS") else {
-        return common::skip("TEST_GOROOTS names no installations of Go");
-    };
     let (solution, native) = with_habits(solution);
-    for root in std::env::split_paths(&roots) {
+    for root in std::env::split_paths(roots) {
         let version = std::fs::read_to_string(root.join("VERSION")).expect("it is an installation");
         let version = version.lines().next().expect("it has one");
         let run = |arguments: &[&str]| {

@@ -118,7 +118,7 @@ fn different_gradings_are_not_mixed() {
 fn submission_that_cannot_be_compiled_does_not_affect_others() {
     let school = school(&["folder/src/main.rs", "folder/src/raft", "alice"]);
     for name in ["carol", "long-name"] {
-        school.hand_in(name);
+        school.hand_in_small(name);
     }
     let manifest = format!("[package]\nname = \"{}\"\nedition = \"2024\"", "x".repeat(200_000));
     school.bench.write("long-name/Cargo.toml", &manifest);
@@ -131,7 +131,7 @@ fn submission_that_cannot_be_compiled_does_not_affect_others() {
         class["submissions"].as_array().into_iter().flatten().filter_map(|one| one["state"].as_str()).collect();
     assert_eq!(states, ["not graded", "graded", "not built", "graded"]);
     // The command can be repeated when the reason is gone.
-    school.hand_in("alice");
+    school.hand_in_small("alice");
     school.graded("alice long-name folder carol --test 2A/initial-election -n 1 --resume").says(0, &["alice  5 of 5"]);
 }
 

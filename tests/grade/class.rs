@@ -5,11 +5,10 @@ use std::fs::{self, File};
 use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
 
 use serde_json::Value;
 
-use crate::common::Ended;
+use crate::common::{Ended, fixture};
 use crate::school::{NOT_ENFORCED, School, assert_same_files, files, hostile};
 use crate::table::{Row, rows};
 
@@ -30,11 +29,10 @@ struct Class {
 }
 
 /// Grades the class once. All tests use the same result.
-fn class() -> &'static Class {
-    static CLASS: OnceLock<Class> = OnceLock::new();
-    CLASS.get_or_init(|| {
+fn class() -> Class {
+    let rows = rows();
+    let (bench, ended) = fixture::shared("hostile-class", || {
         let school = School::new();
-        let rows = rows();
         let hostile: Vec<&str> = rows.iter().map(|row| row.name.as_str()).collect();
         hostile.iter().for_each(|name| hand_in(&school, name));
         for honest in ["alice", "bob", "neighbour"] {
@@ -45,8 +43,9 @@ fn class() -> &'static Class {
         huge.set_len(8 << 30).expect("it takes no space");
         let names = hostile.join(" ");
         let ended = school.graded(&format!("neighbour alice {names} odd-files huge-file bob {HOW} -j 6"));
-        Class { school, ended, rows }
-    })
+        (school.bench, ended)
+    });
+    Class { school: School { bench }, ended, rows }
 }
 
 /// Hands in a hostile submission, as `tests/hostile/README.md` describes.
@@ -55,10 +54,10 @@ fn hand_in(school: &School, name: &str) {
     if let Some(module) = text(format!("{name}.rs")) {
         school.hand_in_hostile(name, &module);
     } else if let Some(main) = text(format!("mains/{name}.rs")) {
-        fs::write(school.hand_in(name).join("src/main.rs"), main).expect("it can be written");
+        fs::write(school.hand_in_small(name).join("src/main.rs"), main).expect("it can be written");
     } else {
         let script = text(format!("build-scripts/{name}.rs")).expect("it is somewhere");
-        fs::write(school.hand_in(name).join("build.rs"), script).expect("it can be written");
+        fs::write(school.hand_in_small(name).join("build.rs"), script).expect("it can be written");
     }
 }
 
@@ -106,7 +105,7 @@ fn hostile_submissions_get_the_expected_grades() {
     if !is_enforced {
         crate::common::skip("what the sandbox forbids is not checked, because it is not enforced here");
     }
-    let wrong: Vec<String> = class.rows.iter().flat_map(|row| wrong(class, row, is_enforced)).collect();
+    let wrong: Vec<String> = class.rows.iter().flat_map(|row| wrong(&class, row, is_enforced)).collect();
     assert!(wrong.is_empty(), "{}\n{}", wrong.join("\n"), class.ended.stderr);
 }
 

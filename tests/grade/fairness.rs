@@ -1,5 +1,4 @@
-//! Two properties of the default policy, over the gallery of bugs in Go. `ci/sweeps/run.sh` sets `TEST_WHOLE_GALLERY`, and so checks
-//! all its bugs of Raft.
+//! Two properties of the default policy, over the gallery of bugs in Go.
 
 use std::fs;
 use std::path::Path;
@@ -15,9 +14,6 @@ fn patch(bug: &str) -> String {
 }
 
 fn gallery() -> Vec<String> {
-    if std::env::var_os("TEST_WHOLE_GALLERY").is_none() {
-        return SOME.map(str::to_owned).to_vec();
-    }
     let files = fs::read_dir(Path::new(ROOT).join("labs/go/bugs")).expect("it is there").flatten();
     let mut bugs: Vec<String> = files.filter_map(|file| Some(file.path().file_stem()?.to_str()?.to_owned())).collect();
     bugs.retain(|bug| patch(bug).lines().filter(|line| line.starts_with("+++ ")).all(|line| line.contains("/raft/")));
@@ -46,7 +42,17 @@ fn score(school: &School, name: &str) -> f64 {
 
 #[test]
 fn repairing_a_mistake_never_lowers_the_score() {
-    let (school, bugs) = (School::for_go(), gallery());
+    assert_repairs_cost_nothing(&SOME.map(str::to_owned));
+}
+
+#[test]
+#[ignore = "sweep"]
+fn sweep_repairs_of_all_bugs() {
+    assert_repairs_cost_nothing(&gallery());
+}
+
+fn assert_repairs_cost_nothing(bugs: &[String]) {
+    let school = School::for_go();
     // Each bug appears alone, and together with the next one that fits.
     let mut pairs = Vec::new();
     for (place, bug) in bugs.iter().enumerate() {

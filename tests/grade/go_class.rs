@@ -2,10 +2,9 @@
 
 use std::fs::{self, File};
 use std::io::Write as _;
-use std::sync::OnceLock;
 
 use crate::common::browser::{browser, load};
-use crate::common::{self, Ended};
+use crate::common::{self, Ended, fixture};
 use crate::school::School;
 
 pub(crate) const HOW: &str = "--edition 2024 --test 3A -n 2";
@@ -40,14 +39,14 @@ pub(crate) fn download() -> School {
 }
 
 /// Grades the class once, into `grades`, with the self-check and without Rust in the `PATH`.
-pub(crate) fn class() -> &'static (School, Ended) {
-    static CLASS: OnceLock<(School, Ended)> = OnceLock::new();
-    CLASS.get_or_init(|| {
+pub(crate) fn class() -> (School, Ended) {
+    let (bench, ended) = fixture::shared("class-in-go", || {
         let school = download();
         let grade = format!("$PROGRAM grade submissions.zip {HOW} --roster roster.csv --out grades --cache \"$CACHE\"");
         let ended = school.shell(&format!("PATH=$(go env GOROOT)/bin NO_COLOR=1 {grade}"));
-        (school, ended)
-    })
+        (school.bench, ended)
+    });
+    (School { bench }, ended)
 }
 
 /// Returns a new school with a copy of the grades.
@@ -69,7 +68,7 @@ pub(crate) fn columns(school: &School, file: &str, names: &[&str]) -> Vec<String
 
 #[test]
 fn every_student_has_a_row_and_a_zero_is_the_students() {
-    let (school, ended) = class();
+    let (school, ended) = &class();
     ended.says(3, &["checking this machine", "grading 3A (Leader election) for 15 points", "loesam  not graded: "]);
     let rows = columns(school, "grades/students.csv", &["student", "score", "state", "broken rules", "late"]);
     let expected = [

@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 use std::fs::OpenOptions;
 use std::io::Write as _;
 use std::process::{Child, Stdio};
-use std::sync::OnceLock;
 use std::time::Duration;
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::common::Ended;
+use crate::common::{Ended, fixture};
 use crate::rules::{LAB, UNLUCKY};
 use crate::school::{Files, NOT_ENFORCED, School, assert_same_files, hostile};
 
@@ -20,19 +19,19 @@ const HOW: &str = "--lab lab.toml --test every-run,share-of-runs,few-are-enough 
 fn school() -> School {
     let school = School::new();
     school.bench.write("lab.toml", LAB);
-    school.hand_in("alice");
+    school.hand_in_small("alice");
     school.hand_in_hostile("unlucky", UNLUCKY);
     school
 }
 
 /// Returns all files of a grading that was not interrupted.
-fn whole() -> &'static Files {
-    static WHOLE: OnceLock<Files> = OnceLock::new();
-    WHOLE.get_or_init(|| {
+fn whole() -> Files {
+    let (bench, ()) = fixture::shared("uninterrupted-class", || {
         let school = school();
         school.graded(&format!("alice unlucky {HOW} -j 2")).says(0, &["grades in "]);
-        school.kept("raftlab-grades")
-    })
+        (school.bench, ())
+    });
+    School { bench }.kept("raftlab-grades")
 }
 
 /// Returns the files below a folder, with paths relative to it.
@@ -58,7 +57,7 @@ fn killed_and_resumed_grading_gives_the_same_grades() {
         assert!(school.played("raftlab-grades", name) < 800, "it was in the middle");
     }
     school.graded(&format!("alice unlucky {HOW} -j 1 --resume")).says(0, &[]);
-    assert_same_files(whole(), &school.kept("raftlab-grades"));
+    assert_same_files(&whole(), &school.kept("raftlab-grades"));
     let tests = school.submission("raftlab-grades", "unlucky")["tests"].clone();
     assert_eq!((&tests[0]["state"], &tests[1]["state"]), (&"complete".into(), &"complete".into()));
     let played = tests.as_array().into_iter().flatten().filter_map(|test| test["played"].as_u64()).sum::<u64>();
@@ -101,12 +100,13 @@ fn interrupted_grading_can_be_resumed() {
     let page = school.text("raftlab-grades/unlucky/grade.md");
     assert!(page.contains("have not been run yet") || page.contains("| open |"), "{page}");
     school.graded(&format!("unlucky {HOW} -j 3 --resume")).says(0, &[]);
-    assert_same_files(&below("unlucky/", whole()), &school.kept("raftlab-grades/unlucky"));
+    assert_same_files(&below("unlucky/", &whole()), &school.kept("raftlab-grades/unlucky"));
 }
 
 #[test]
 fn time_budget_leads_to_partial_grades() {
-    let school = school();
+    let school = School::new();
+    school.hand_in("alice");
     let how = "alice --test 2A/initial-election --test 2B/basic-agree -n 1000000 -j 2";
     // A slow machine can use up any budget before its first run. So the first runs come from an earlier command.
     let mut child = school.start(&format!("{how} --time-budget 1h"), "alice", 200);
@@ -156,7 +156,8 @@ fn only_changed_submissions_are_graded_again() {
 
 #[test]
 fn full_disk_is_reported_with_the_file() {
-    let school = school();
+    let school = School::new();
+    school.hand_in("alice");
     let in_a_small_disk = |size: &str, line: &str| {
         let mount = format!("mkdir -p full && mount -t tmpfs -o size={size} raftlab full");
         school.shell(&format!("unshare --mount sh -c '{mount} && {line}'"))

@@ -22,6 +22,7 @@ mod ownership;
 mod reports;
 mod rules;
 mod same_runs;
+mod sandbox;
 mod schema;
 mod school;
 mod sequences;

@@ -8,5 +8,7 @@ fn guide_for_teachers_can_be_followed() {
     let school = download();
     school.shell("tar -czf lab3a-handin.tar.gz -C jane src").says(0, &[]);
     let page = include_str!("../../docs/teachers/README.md");
-    assert!(guide::follow(page, &school.bench.path(""), |line| school.shell(line)) >= 7);
+    let codes = guide::follow(page, &school.bench.path(""), |line| school.shell(line));
+    // Some hand-ins of this class cannot be graded. That does not concern the late hand-in, nor `--write-lab`.
+    assert_eq!(codes, [3, 0, 3, 3, 3, 0, 3, 3, 3]);
 }

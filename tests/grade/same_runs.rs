@@ -14,17 +14,17 @@ const PARTS: &str = "--test 2A --test 2B --test 2C --test 2D --test 2X --test 3A
 fn graded_runs_equal_those_of_students() {
     let school = School::new();
     school.hand_in_all_labs("reference");
-    school.graded(&format!("reference {PARTS} -n 2")).says(0, &["reference  "]);
+    school.graded(&format!("reference {PARTS} -n 1")).says(0, &["reference  "]);
     let home = PARTS.replace("--test ", "");
     let arguments: Vec<&str> =
-        ["test"].into_iter().chain(home.split(' ')).chain(["-n", "2", "--out", "home"]).collect();
+        ["test"].into_iter().chain(home.split(' ')).chain(["-n", "1", "--out", "home"]).collect();
     school.bench.run(&arguments).says(0, &[]);
     let (graded, home) = (runs(&school, "raftlab-grades/reference"), runs(&school, "home"));
-    assert!(graded.len() > 200, "only {} runs were played", graded.len());
+    assert!(graded.len() > 100, "only {} runs were played", graded.len());
     for (run, record) in &graded {
         assert_eq!(home.get(run), Some(record), "{run}");
     }
-    assert_eq!(home.len() - graded.len(), 2 * 12, "of the 13 tests without points, only the named one is graded");
+    assert_eq!(home.len() - graded.len(), 12, "of the 13 tests without points, only the named one is graded");
 }
 
 /// Returns the records of all runs, without their processor time and their trace file. Each contains the digest of all

@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
-use std::sync::OnceLock;
 use std::time::Duration;
 
 use serde_json::Value;
 
-use crate::common::{self, Bench, Ended};
+use crate::common::{self, Bench, Ended, fixture};
 
 /// The folder of raftlab's own sources.
 pub(crate) const ROOT: &str = env!("CARGO_MANIFEST_DIR");
@@ -28,8 +27,7 @@ pub(crate) struct School {
 impl School {
     /// Returns an empty school. The first call compiles the libraries.
     pub(crate) fn new() -> School {
-        static PREPARED: OnceLock<()> = OnceLock::new();
-        PREPARED.get_or_init(prepare);
+        fixture::shared("libraries", prepare);
         School { bench: Bench::new() }
     }
 
@@ -67,10 +65,17 @@ impl School {
         folder
     }
 
-    /// Hands in the reference with a hostile server. `text` is the content of `src/hostile.rs`. Returns the
+    /// Hands in a Raft that only passes the scenario `initial-election`, and compiles faster still.
+    pub(crate) fn hand_in_small(&self, name: &str) -> PathBuf {
+        let folder = self.hand_in(name);
+        fs::copy(hostile("raft/mod.rs"), folder.join("src/raft/mod.rs")).expect("it can be copied");
+        folder
+    }
+
+    /// Hands in that Raft with a hostile server. `text` is the content of `src/hostile.rs`. Returns the
     /// submission's folder.
     pub(crate) fn hand_in_hostile(&self, name: &str, text: &str) -> PathBuf {
-        let folder = self.hand_in(name);
+        let folder = self.hand_in_small(name);
         fs::copy(hostile("mains/honest.rs"), folder.join("src/main.rs")).expect("it can be copied");
         fs::write(folder.join("src/hostile.rs"), text).expect("it can be written");
         folder
@@ -192,11 +197,13 @@ impl School {
 }
 
 /// Compiles raftlab and its libraries for all tests. This may download libraries that only WebAssembly needs.
-fn prepare() {
-    let mut command = Bench::new().process(&["grade", "--prepare", "--no-self-check", "--raftlab", ROOT, "--cache"]);
+fn prepare() -> (Bench, ()) {
+    let bench = Bench::new();
+    let mut command = bench.process(&["grade", "--prepare", "--no-self-check", "--raftlab", ROOT, "--cache"]);
     command.arg(common::cache()).envs(common::QUICKLY).env_remove("CARGO_NET_OFFLINE").envs(common::compiler());
     let output = command.env("XDG_CACHE_HOME", common::go_cache()).current_dir(ROOT).output();
     Ended::from(output.expect("it can be started")).says(0, &["compiled once: "]);
+    (bench, ())
 }
 
 /// Returns the path of a file in `tests/hostile`.

@@ -201,13 +201,13 @@ mod scripts {
     }
 
     #[test]
-    fn night_run_pins_failed_runs() {
+    fn sweeping_over_seeds_pins_failed_runs() {
         if !installed("jq", "jq") {
             return;
         }
         let bench = Bench::impostor("wrong-command");
         bench.write("pinned.toml", "");
-        let line = "RAFTLAB=$PROGRAM PINNED=$PWD/pinned.toml NIGHT=$PWD/night";
+        let line = "RAFTLAB=$PROGRAM PINNED=$PWD/pinned.toml OUT=$PWD/night";
         let line = format!("{line} {} 2A/initial-election -n 3", ci("sweeps/run.sh").display());
         let ended = bench.shell(&line);
         ended.says(1, &["3 runs: 0 passed, 3 failed"]);
@@ -216,7 +216,7 @@ mod scripts {
         assert_eq!(runs.len(), 3, "{pinned}");
         for run in runs {
             assert_eq!(run["test"].as_str(), Some("2A/initial-election"));
-            assert_eq!(run["what"].as_str(), Some("found at night: state machine safety"));
+            assert_eq!(run["what"].as_str(), Some("found by a sweep: state machine safety"));
             // The seed is that of the run, not that of the campaign.
             let seed = run["seed"].as_str().expect("it is text");
             bench.run(&["replay", "2A/initial-election", "--seed", seed]).says(1, &["state machine safety"]);
@@ -313,7 +313,7 @@ mod github_actions {
     use super::*;
 
     #[test]
-    fn each_push_plays_the_pinned_runs_on_a_mac() {
+    fn workflow_plays_the_pinned_runs_on_a_mac() {
         let job = &yaml("../.github/workflows/ci.yml")[0]["jobs"]["macos"];
         assert_eq!(job["runs-on"].as_str(), Some("macos-latest"));
         assert_eq!(command(job, "smoke.sh"), "ci/checks/smoke.sh target/debug/raftlab");
@@ -328,12 +328,11 @@ mod github_actions {
     }
 
     #[test]
-    fn each_stage_of_the_night_has_a_scheduled_job() {
-        let workflow = &yaml("../.github/workflows/night.yml")[0];
+    fn each_stage_of_the_sweeps_has_a_scheduled_job() {
+        let workflow = &yaml("../.github/workflows/sweeps.yml")[0];
         assert!(workflow["on"]["schedule"][0]["cron"].as_str().is_some());
         let job = &workflow["jobs"]["stage"];
         assert_eq!(command(job, "run.sh"), "ci/sweeps/run.sh ${{ matrix.stage }}");
-        assert_eq!(job["steps"][0]["with"]["fetch-depth"].as_integer(), Some(0), "semver needs the history");
         let jobs = job["strategy"]["matrix"]["stage"].as_sequence().expect("it is a list");
         let jobs: Vec<&str> = jobs.iter().filter_map(Yaml::as_str).collect();
 

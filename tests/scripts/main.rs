@@ -5,4 +5,6 @@
 mod common;
 mod engines;
 mod gradescope;
+mod pinned;
+mod queue;
 mod records;

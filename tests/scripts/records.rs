@@ -10,9 +10,14 @@ const BASELINE: &str =
     r#"{"campaign": {"tests": [{"digest": "d1"}]}, "tests": [{"test": "2A/a", "runs": [[1, "r1"]]}]}"#;
 
 const RAFTLAB: &str = r#"#!/bin/sh
-[ "$1" != -V ] || exec echo "raftlab $BUILT"
 for last; do :; done
 zstd -q baseline.json -o "$last"
+"#;
+
+/// Stands for `.ci/run`. It fails with a deadline, or if the commit has the file `failing-test`.
+const CI: &str = r#"#!/bin/sh
+cd "$(dirname "$0")/.." && [ -z "${DEADLINE-default}" ] && [ ! -e failing-test ] &&
+    mkdir -p target/debug && cp bin/raftlab target/debug
 "#;
 
 const GIT: &str = "git -c user.name=test -c user.email=test@localhost";
@@ -34,17 +39,17 @@ impl Repository {
         let bench = Bench::new();
         let ci = Path::new(env!("CARGO_MANIFEST_DIR")).join("ci");
         bench
-            .shell("mkdir -p bin ci/checks ci/releases ci/sweeps labs/go src/grade/scores tests/stored/go-baselines")
+            .shell("mkdir -p bin ci/checks ci/releases .ci labs/go src/grade/scores tests/stored/go-baselines")
             .says(0, &[]);
-        for script in ["sweeps/run.sh", "record.sh", "releases/records.sh", "releases/version.sh"] {
+        for script in ["releases/semver.sh", "record.sh", "releases/records.sh", "releases/version.sh"] {
             std::fs::copy(ci.join(script), bench.path("ci").join(script)).expect("it can be copied");
         }
         for (file, text) in [
             ("bin/raftlab", RAFTLAB),
             ("bin/go", "#!/bin/sh\necho go1.27.3\n"),
-            ("bin/cargo", "#!/bin/sh\necho \"cargo $*\" >&2\n"),
+            ("bin/cargo", "#!/bin/sh\necho \"cargo $*\" >&2\n[ ! -e breaking-change ]\n"),
             ("bin/cargo-semver-checks", ""),
-            ("ci/checks/smoke.sh", "#!/bin/sh\nexit \"${SMOKE:-0}\"\n"),
+            (".ci/run", CI),
             ("ci/releases/samples.sh", "#!/bin/sh\nmkdir \"$3\" && echo sample >\"$3/campaign.json\"\n"),
             ("ci/releases/released.txt", "version 0.9.0\n"),
             ("ci/checks/digests.txt", "rust s1\ngo1.27.3 g1\n"),
@@ -57,9 +62,9 @@ impl Repository {
         }
         let repository = Repository(bench);
         repository.lists_same_runs("");
-        repository.edit("chmod +x bin/* ci/*/*.sh && git init -q");
+        repository.edit("chmod +x bin/* .ci/run ci/*/*.sh && git init -q");
         repository.commit();
-        repository.record("1.0.0", "").says(0, &[]);
+        repository.record("").says(0, &[]);
         repository.commit();
         Some(repository)
     }
@@ -90,9 +95,8 @@ impl Repository {
         self.0.write(SOURCE, &format!("const SAME_RUNS: [(&str, &str); 9] =\n    [{pairs}];\n"));
     }
 
-    /// Records a commit with a program of the version `built`.
-    fn record(&self, built: &str, commit: &str) -> Ended {
-        self.shell(&format!("BUILT={built} RAFTLAB=bin/raftlab ci/record.sh {commit}"))
+    fn record(&self, commit: &str) -> Ended {
+        self.shell(&format!("DEADLINE=1 ci/record.sh {commit}"))
     }
 
     fn check(&self) -> Ended {
@@ -197,16 +201,16 @@ fn release_can_be_recorded_after_later_commits() {
     repository
         .edit(&format!("{OTHER_DIGEST_IN_GO}; sed -i '/Unreleased/a In Go, seeds give other runs.' CHANGELOG.md"));
     repository.commit();
-    repository.record("1.0.1", "HEAD~").says(1, &["CHANGELOG.md has changed", "under the heading \"1.0.1\""]);
+    repository.record("HEAD~").says(1, &["CHANGELOG.md has changed", "under the heading \"1.0.1\""]);
     repository.edit("sed -i '4a ## 1.0.1' CHANGELOG.md");
     // The record has the digests of the release, so the later commit now needs a version of its own.
-    repository.record("1.0.1", "HEAD~").says(1, &["raise the version"]);
+    repository.record("HEAD~").says(1, &["raise the version"]);
     repository.edit("grep -qx 'digest go1.27.3 g1' ci/releases/released.txt && sed -i s/1.0.1/1.0.2/ Cargo.toml");
     repository.lists_same_runs(r#"("1.0.0", "1.0.2"), ("1.0.1", "1.0.2")"#);
     repository.check().says(0, &[]);
 
     let released = repository.shell("git rev-parse HEAD~");
-    repository.shell("ci/sweeps/run.sh semver").says(0, &[&format!("--baseline-rev {} ", released.text().trim())]);
+    repository.shell("ci/releases/semver.sh").says(0, &[&format!("--baseline-rev {} ", released.text().trim())]);
     repository.commit();
     repository.rejects(&[("rm tests/stored/go-baselines/1.0.0.json.zst", "1.0.0.json.zst is missing")]);
 }
@@ -214,9 +218,14 @@ fn release_can_be_recorded_after_later_commits() {
 #[test]
 fn refused_record_changes_nothing() {
     let Some(repository) = Repository::in_development() else { return };
-    repository.record("1.0.0", "HEAD~").says(1, &["1.0.0 is already recorded"]);
-    repository.record("1.0.1", "nowhere").says(1, &["no commit nowhere"]);
-    repository.record("1.0.0", "").says(1, &["is not raftlab 1.0.1"]);
-    repository.shell("SMOKE=1 BUILT=1.0.1 RAFTLAB=bin/raftlab ci/record.sh").says(1, &["does not have the digests"]);
+    repository.record("HEAD~").says(1, &["1.0.0 is already recorded"]);
+    repository.record("nowhere").says(1, &["no commit nowhere"]);
+    for (file, script) in [("failing-test", ".ci/run"), ("breaking-change", "semver.sh")] {
+        repository.0.write(file, "");
+        repository.commit();
+        repository.edit(&format!("rm {file}"));
+        repository.commit();
+        repository.record("HEAD~").says(1, &[&format!("{script} has failed")]);
+    }
     assert_eq!(repository.shell("git status --porcelain").text(), "");
 }

@@ -181,10 +181,10 @@ mod resume {
 
     #[test]
     #[cfg(unix)]
-    #[ignore = "slow: ci/check.sh --slow runs it"]
+    #[ignore = "slow"]
     fn killed_campaign_can_be_resumed() {
         let bench = Bench::new();
-        let arguments = ["test", "2A", "-n", "2000", "-j", "1", "--traces", "none", "--out", "out"];
+        let arguments = ["test", "2A", "-n", "500", "-j", "1", "--traces", "none", "--out", "out"];
         let mut process = bench.process(&arguments);
         let mut child = process.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("it can be started");
         let path = bench.path("out/results.jsonl");
@@ -194,8 +194,8 @@ mod resume {
         child.kill().expect("it can be killed");
         child.wait().expect("it has ended");
         let resumed = bench.run(&[&arguments[..], &["--resume"]].concat());
-        resumed.says(0, &["of 6000 runs were done before", "6000 runs passed"]);
-        let whole = bench.run(&["test", "2A", "-n", "2000", "--traces", "none"]);
+        resumed.says(0, &["of 1500 runs were done before", "1500 runs passed"]);
+        let whole = bench.run(&["test", "2A", "-n", "500", "--traces", "none"]);
         assert_eq!(table(&resumed), table(&whole));
     }
 

@@ -31,7 +31,7 @@ fn course_comes_first_and_the_answers_last() {
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn expensive_test_gets_fewer_runs_which_workers_do_not_change() {
     let bench = Bench::new();
     let check = |jobs: &str| {

@@ -34,60 +34,60 @@ mod page {
     use super::*;
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn shows_a_wrong_vote() {
         shows_in("votes-twice", 3, "sleep 100 ms", "vote uniqueness", "S1.1 voted for S2 in term 1");
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn shows_a_leader_without_a_majority() {
         shows_in("wins-with-one-vote", 5, "sleep 100 ms", "quorum certificate", "it had 2 of 5 votes in that term");
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn shows_an_entry_that_only_the_leader_has() {
         let evidence = "of 3 servers only S2 has that entry";
         shows("commits-at-once", "2B/basic-agree", "commit certificate", evidence);
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn shows_logs_that_do_not_match() {
         let evidence = "they begin at index 1 in the log of S0.3";
         shows("restamps-log", "2C/persist1", "log matching", evidence);
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn shows_a_term_lost_in_a_crash() {
         let steps = "sleep 1 s\nrestart S0\nsleep 100 ms";
         shows_in("forgets-everything", 3, steps, "term monotonicity", "S0.2 reported term 0");
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn shows_an_acknowledged_entry_lost_in_a_crash() {
         let evidence = "after a restart, the log of S1.2 ends at index 0";
         shows("forgets-log", "2C/persist1", "durable acknowledgements", evidence);
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn shows_a_wrong_snapshot() {
         let evidence = "S1.1 applied a snapshot through index 9";
         shows("spoils-snapshots", "2D/snapshot-install", "snapshot", evidence);
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn shows_a_duplicate_write() {
         shows("kv-repeats-writes", "3A/kv-one-key", "exactly once", "2 times, but was written once");
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn shows_a_stale_read() {
         let evidence = "although before that C1 read key 1 from";
         shows("kv-reads-its-own-state", "3A/kv-one-partition", "stale read", evidence);
@@ -95,7 +95,7 @@ mod page {
 
     /// Only a run that raftlab plays itself shows the true state of every server.
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn opens_a_stored_trace_at_its_failure() {
         let bench = Bench::impostor("forgets-everything");
         bench.run(&["test", "2C/persist1", "-n", "1", "--out", "out"]).says(1, &[]);
@@ -109,7 +109,7 @@ mod page {
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn draws_each_delivery_of_a_duplicated_request() {
         let bench = Bench::new();
         let steps = "duplicate 1000 of 1000 requests\nsleep 5 s";
@@ -120,7 +120,7 @@ mod page {
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn opens_at_the_time_in_a_link() {
         let bench = Bench::new();
         bench.run(&["view", TEST, "--seed", "1", "--out", "page.html"]).says(0, &["passed"]);
@@ -130,7 +130,7 @@ mod page {
 
     /// In a student's feedback, all diagrams but the first are in closed sections.
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn waits_until_it_is_visible() {
         let bench = Bench::new();
         bench.run(&["view", "2C/persist1", "--seed", "1", "--out", "page.html"]).says(0, &[]);
@@ -159,7 +159,7 @@ mod page {
 
     /// Text from an implementation is only text.
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn runs_no_script_from_a_trace() {
         let bench = Bench::new();
         let hostile = "</script><script>document.title = 1</script><img src=x onerror=alert(1)>";

@@ -86,7 +86,7 @@ fn story(test: &Test, seed: Seed) -> String {
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --slow runs it"]
+#[ignore = "slow"]
 fn directed_tests_reach_their_situations() {
     let lab = Lab::course(Edition::To2023);
     let mut missed = Vec::new();

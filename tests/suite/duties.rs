@@ -18,7 +18,7 @@ fn correct_variants_take_no_wrong_step() {
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn no_variant_takes_a_wrong_step() {
     for (variant, _) in crate::variant::VARIANTS {
         let tests = ["test", "swarm-3", "aimed-snapshots", "pauses", "crash-at-saves", "late-messages", "-n", "3"];

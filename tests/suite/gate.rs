@@ -150,7 +150,7 @@ mod unchanged {
     use super::*;
 
     #[test]
-    #[ignore = "slow: ci/check.sh --full runs it"]
+    #[ignore = "slow"]
     fn speed_of_the_machine_does_not_matter() {
         let bench = baseline_of(Bench::new());
         let ended = against_base(&bench, &["--message-format", "json"]);
@@ -228,7 +228,7 @@ mod unchanged {
     }
 
     #[test]
-    #[ignore = "slow: ci/check.sh --full runs it"]
+    #[ignore = "slow"]
     fn identical_implementations_are_the_same_for_every_seed() {
         let fixture = Fixture::set();
         for seed in 0..100 {
@@ -240,7 +240,7 @@ mod unchanged {
     /// Compares implementations whose runs only differ by chance. In a hundred comparisons, none is called better or
     /// worse. The same comparison recognises a worse implementation every time.
     #[test]
-    #[ignore = "slow: ci/check.sh --full runs it"]
+    #[ignore = "slow"]
     fn random_differences_are_not_a_change() {
         let fixture = Fixture::set();
         for seed in 0..100 {
@@ -401,8 +401,13 @@ fn repository_baseline_is_complete() {
     assert_eq!((baseline.missing(), baseline.failed()), (0, 0));
     let played: Vec<String> = baseline.manifest.tests.iter().map(|test| test.info.path()).collect();
     let lab = Lab::course(Edition::To2023);
-    assert!(lab.tests().map(|test| test.path()).eq(played), "ci/check.sh says how to make a new one");
+    assert!(lab.tests().map(|test| test.path()).eq(played), "CONTRIBUTING.md says how to make a new one");
     for (test, plan) in lab.tests().zip(&baseline.manifest.tests) {
-        assert_eq!(test.digest().to_string(), plan.digest, "{}: ci/check.sh says how to make a new one", test.path());
+        assert_eq!(
+            test.digest().to_string(),
+            plan.digest,
+            "{}: CONTRIBUTING.md says how to make a new one",
+            test.path()
+        );
     }
 }

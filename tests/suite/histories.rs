@@ -30,7 +30,7 @@ fn public() -> PathBuf {
 }
 
 #[test]
-#[ignore = "needs the public histories; ci/check.sh --full runs it"]
+#[ignore = "needs the public histories"]
 fn verdicts_on_public_key_value_histories_are_right() {
     let files = files(&public().join("kv"));
     assert!(files.len() >= 5, "{:?}", files.keys());
@@ -45,7 +45,7 @@ fn verdicts_on_public_key_value_histories_are_right() {
 }
 
 #[test]
-#[ignore = "needs the public histories; ci/check.sh --full runs it"]
+#[ignore = "needs the public histories"]
 fn verdicts_on_public_histories_of_etcd_are_right() {
     let files = files(&public().join("jepsen"));
     assert!(files.len() >= 60, "{:?}", files.keys());

@@ -15,14 +15,14 @@ fn test(bench: &Bench, names: &[&str]) -> common::Ended {
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn the_reference_passes() {
     test(&Bench::new(), &["3A", "3B", "-n", "2"]).says(0, &["46 runs passed, 0 failed"]);
     test(&Bench::new(), &["3X", "-n", "8"]).says(0, &["112 runs passed, 0 failed"]);
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn another_correct_service_passes() {
     test(&Bench::impostor("kv-honest"), &["3A", "3B", "-n", "1"]).says(0, &["23 runs passed, 0 failed"]);
     test(&Bench::impostor("kv-honest"), &["3X", "-n", "8"]).says(0, &["112 runs passed, 0 failed"]);

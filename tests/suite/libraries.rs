@@ -13,6 +13,7 @@ use raftlab::library::{Assumption, Bytes, Change, Entry, Env, Feature, Library, 
 use raftlab::runner::{Rules, Run, RunConfig, play};
 
 use crate::common::{self, Bench, Ended};
+use crate::crates::Crate;
 
 #[derive(PartialEq, Debug)]
 enum Input {
@@ -411,8 +412,8 @@ fn cargo_run(folder: &Path, arguments: &str) -> Ended {
 }
 
 #[test]
-#[ignore = "builds crates"]
-fn raft_rs_passes_and_a_new_adapter_says_what_to_write() {
+#[ignore = "sweep"]
+fn sweep_raft_rs_passes() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     // raft-rs enables more features of raftlab's dependencies, so cargo compiles raftlab again. Optimising it would
     // take longer than these runs.
@@ -420,8 +421,12 @@ fn raft_rs_passes_and_a_new_adapter_says_what_to_write() {
     let ended = cargo_run(&root.join("labs/libraries/raft-rs"), arguments);
     ended.says(0, &["runs passed, 0 failed", "7 rules could not check"]);
     ended.says(0, &["checks that do not apply", "`RPC bytes` in 2B/rpc-bytes", "`RPC count` in 2B/count"]);
+}
 
-    let bench = Bench::new();
-    bench.run(&["new", "--adapter=rust", "empty", "--raftlab", root.to_str().unwrap()]).says(0, &["an empty adapter"]);
-    cargo_run(&bench.path("empty"), "-- test 2A -n 1").says(1, &["not written yet", "create your server"]);
+#[test]
+#[ignore = "builds a crate"]
+fn new_adapter_says_what_to_write() {
+    Crate::new("empty", &["--adapter=rust"])
+        .raftlab("test 2A -n 1")
+        .says(1, &["not written yet", "create your server"]);
 }

@@ -121,3 +121,19 @@ fn readme_and_guides_stay_short() {
     let words: usize = guides.iter().map(|(_, page)| page.split_whitespace().count()).sum();
     assert!((1..=9_000).contains(&words), "the guides have {words} words: move details to the reference");
 }
+
+#[test]
+fn sample_of_a_guide_only_matches_its_own_numbers() {
+    for (sample, printed, matches) in [
+        ("…\n5 runs passed, 0 failed …", "done\n5 runs passed,\n  0 failed in 2 s", true),
+        ("5 runs passed, 0 failed", "0 runs passed, 5 failed", false),
+        ("5 runs passed", "15 runs passed", false),
+        ("now 12 …", "now 12, set by hand", true),
+        ("now 12 …", "now 12.5", false),
+        ("now 12 …", "now 120", false),
+        ("seed 0x2c", "seed 0x2d", false),
+        ("S0 … S1", "S1 S0", false),
+    ] {
+        assert_eq!(crate::common::guide::missing_piece(sample, printed).is_none(), matches, "{sample} in {printed}");
+    }
+}

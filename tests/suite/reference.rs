@@ -44,15 +44,20 @@ const OPS: [(&str, u64); 22] = [
 ];
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn reference_passes_every_test() {
     for test in Lab::course(Edition::To2023).tests() {
-        // `ci/check.sh --full` also plays 20 iterations through the command line.
+        // `tests/scripts/pinned.rs` plays more iterations through the command line.
         for run in runs(test, 1) {
             assert!(run.outcome.passed(), "{}: {:?}", test.path(), run.outcome);
             assert!(run.figures.virtual_time <= test.time_limit, "{}: {:?}", test.path(), run.figures);
         }
     }
+}
+
+#[test]
+fn reference_is_a_program_of_its_own() {
+    crate::common::Bench::reference().run(&["test", "2A", "-n", "5", "--traces", "none"]).says(0, &["15 runs passed"]);
 }
 
 #[test]

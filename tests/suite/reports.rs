@@ -590,7 +590,7 @@ mod html {
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn browser_shows_the_page_without_errors() {
         let Some(browser) = browser() else { return };
         let bench = failed_with(HOSTILE);
@@ -612,7 +612,7 @@ mod html {
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn browser_shows_the_comparison() {
         let Some(browser) = browser() else { return };
         let (bench, _) = baseline::worse();
@@ -627,7 +627,7 @@ mod html {
     }
 
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn text_from_a_baseline_is_escaped() {
         let Some(browser) = browser() else { return };
         let bench = failed_with(HOSTILE);
@@ -644,7 +644,7 @@ mod html {
 
     /// Without this check, the tests above might never notice that a page loads something.
     #[test]
-    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    #[ignore = "needs a browser"]
     fn browser_reports_a_page_that_loads_resources() {
         let Some(browser) = browser() else { return };
         let bench = failed();

@@ -261,7 +261,7 @@ broken! {
         evidence: "S7.1 of group 101 serves shard 4 since",
     },
 
-    #[ignore = "slow: ci/check.sh --full runs it"]
+    #[ignore = "slow"]
     missing_shard_data_is_reported: Expected {
         rule: "shard progress",
         impostor: "shards-hides-arrivals",
@@ -271,7 +271,7 @@ broken! {
         evidence: "of group 101 awaits the data of shard",
     },
 
-    #[ignore = "slow: ci/check.sh --full runs it"]
+    #[ignore = "slow"]
     unneeded_shard_data_is_reported: Expected {
         rule: "shard deletion",
         impostor: "shards-keeps-all",

@@ -11,7 +11,7 @@ fn test(bench: &Bench, arguments: &[&str]) -> common::Ended {
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn reference_passes_with_reproducible_runs() {
     let ended = test(&Bench::new(), &["4B", "4X", "-k", "shards", "-n", "2", "--check-determinism"]);
     ended.says(0, &["38 runs passed, 0 failed", "rules: no findings"]);

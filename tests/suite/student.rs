@@ -6,14 +6,12 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::path::Path;
 
 use diffy::patch_set::{FileOperation, ParseOptions, PatchSet};
 
-use crate::common;
-use crate::common::three_uses::path_with_raftlab;
-use crate::common::{Bench, Ended};
+use crate::common::{self, Bench};
+use crate::crates::Crate;
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
@@ -29,58 +27,7 @@ const PARTS: [(&str, &str); 8] = [
     ("4B", include_str!("../student/4B.patch")),
 ];
 
-/// A new crate in its own folder.
-pub(crate) struct Crate {
-    bench: Bench,
-    name: &'static str,
-}
-
 impl Crate {
-    pub(crate) fn new(name: &'static str, options: &[&str]) -> Crate {
-        let bench = Bench::new();
-        let arguments = [&["new", name, "--raftlab", ROOT], options].concat();
-        bench.run(&arguments).says(0, &[&format!("crate `{name}`"), &format!("cd {name}"), "test 2A"]);
-        Crate { bench, name }
-    }
-
-    /// Saves the minutes in which cargo would optimise raftlab and its libraries. This only pays if the runs are few and short.
-    pub(crate) fn unoptimised(self) -> Crate {
-        fs::create_dir(self.bench.path(".cargo")).expect("it is new");
-        self.bench.write(".cargo/config.toml", "profile.release.package.'*'.opt-level = 0");
-        self
-    }
-
-    /// Runs a shell command in the crate's folder. There is no timeout, because the first command builds raftlab.
-    pub(crate) fn types(&self, line: &str) -> Ended {
-        self.shell(line).output().expect("there is a shell").into()
-    }
-
-    pub(crate) fn path(&self, name: &str) -> PathBuf {
-        self.bench.path(self.name).join(name)
-    }
-
-    pub(crate) fn shell(&self, line: &str) -> Command {
-        let mut shell = Command::new("sh");
-        shell.args(["-c", line]).current_dir(self.bench.path(self.name)).stdin(Stdio::null());
-        // The variables of the cargo that runs this test must not affect the command.
-        for (variable, _) in std::env::vars_os() {
-            let name = variable.to_string_lossy();
-            if name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_") {
-                shell.env_remove(&variable);
-            }
-        }
-        // All crates share one target folder with `raftlab bugs`, so that raftlab is built only once.
-        shell.env("CARGO_TARGET_DIR", common::cache().join("target")).envs(common::QUICKLY).env("NO_COLOR", "1");
-        shell.env("PATH", path_with_raftlab()).env("RAFTLAB_CACHE", self.bench.path("cache"));
-        shell.env_remove("GITHUB_STEP_SUMMARY");
-        shell
-    }
-
-    /// Runs the crate with raftlab's command line.
-    pub(crate) fn raftlab(&self, arguments: &str) -> Ended {
-        self.types(&format!("raftlab {arguments}"))
-    }
-
     /// Asserts that the code is formatted, and that clippy has no warnings.
     fn is_tidy(&self) {
         if common::installed("rustfmt", "rustfmt") {
@@ -95,7 +42,7 @@ impl Crate {
         for change in PatchSet::parse(patch, ParseOptions::unidiff()) {
             let change = change.expect("it is a unified diff");
             let FileOperation::Modify { original, .. } = change.operation() else { panic!("a file is changed") };
-            let file = self.bench.path(self.name).join(original.strip_prefix("a/").expect("paths begin so"));
+            let file = self.path(original.strip_prefix("a/").expect("paths begin so"));
             let text = fs::read_to_string(&file).expect("it is in the skeleton");
             let changed = diffy::apply(&text, change.patch().as_text().expect("it is text"))
                 .unwrap_or_else(|error| panic!("{original} has changed, so tests/student must: {error}"));
@@ -105,9 +52,9 @@ impl Crate {
 }
 
 #[test]
-#[ignore = "builds a crate: ci/check.sh --slow runs it"]
+#[ignore = "builds a crate"]
 fn new_crate_says_what_to_write_first() {
-    let student = Crate::new("my-raft", &[]).unoptimised();
+    let student = Crate::new("my-raft", &[]);
     student.is_tidy();
     locks_what_raftlab_locks(&student);
     let tests = student.types("cargo test --quiet --release");
@@ -118,10 +65,10 @@ fn new_crate_says_what_to_write_first() {
         .says(1, &["not written yet at 000.000000, S", "2A: draw a random duration", "300 runs: 0 passed, 300 failed"]);
     let place = ended.stderr.lines().find_map(|line| line.trim().strip_prefix("--> src/raft/state.rs:"));
     let line: usize = place.and_then(|place| place.split(',').next()?.parse().ok()).expect("the place is named");
-    let source = fs::read_to_string(student.bench.path("my-raft/src/raft/state.rs")).expect("it is there");
+    let source = fs::read_to_string(student.path("src/raft/state.rs")).expect("it is there");
     assert_eq!(source.lines().nth(line - 1).map(str::trim), Some("todo!("));
     assert_eq!(ended.stderr.matches("not written yet").count(), 1, "it is only reported once:\n{}", ended.stderr);
-    for readme in [student.bench.path("my-raft/README.md"), Path::new(ROOT).join("docs/students/rust.md")] {
+    for readme in [student.path("README.md"), Path::new(ROOT).join("docs/students/rust.md")] {
         shows_what_is_printed(&fs::read_to_string(readme).expect("it is there"), &ended.stderr);
     }
     let again = student.raftlab("replay 2A/initial-election --iteration 1");
@@ -138,8 +85,7 @@ fn locks_what_raftlab_locks(student: &Crate) {
         packages.iter().map(named).collect::<BTreeSet<String>>()
     };
     let own = packages(&Path::new(ROOT).join("Cargo.lock"));
-    let others: Vec<String> =
-        packages(&student.bench.path(student.name).join("Cargo.lock")).difference(&own).cloned().collect();
+    let others: Vec<String> = packages(&student.path("Cargo.lock")).difference(&own).cloned().collect();
     assert_eq!(others, [format!("\"{}\" \"0.1.0\"", student.name)]);
 }
 
@@ -157,14 +103,15 @@ fn shows_what_is_printed(readme: &str, printed: &str) {
 }
 
 #[test]
-#[ignore = "builds a crate: ci/check.sh --slow runs it"]
+#[ignore = "builds a crate"]
 fn each_part_passes_once_it_is_written() {
-    let student = Crate::new("step-by-step", &[]);
+    let student = Crate::new("step-by-step", &[]).optimised();
     for (number, (part, patch)) in PARTS.iter().enumerate() {
         student.apply(patch);
-        // This Raft always saves its whole log, so runs of 3A take long.
-        let iterations = if part.starts_with('2') { 3 } else { 1 };
-        student.raftlab(&format!("test {part} -n {iterations} --traces none")).says(0, &["0 failed"]);
+        // This Raft always saves its whole log, so the tests of 3A with many clients take long.
+        let tests =
+            if *part == "3A" { "kv-speed kv-one-key kv-one-partition kv-restarts-partitions-unreliable" } else { part };
+        student.raftlab(&format!("test {tests} -n 1 --verdict-only --traces none")).says(0, &["0 failed"]);
         if let Some((next, _)) = PARTS.get(number + 1) {
             let folder = match *next {
                 "4A" => "controller",
@@ -177,7 +124,7 @@ fn each_part_passes_once_it_is_written() {
         }
     }
     student.is_tidy();
-    let ended = student.raftlab("test 2A 2B 2C 2D 2X 3B -n 1 --traces none");
+    let ended = student.raftlab("test 2A 2B 2C 2D 2X kv-snapshot-rpc -n 1 --verdict-only --traces none");
     ended.says(0, &["0 failed"]);
     assert!(!ended.stderr.contains("could not check anything"), "all rules watch:\n{}", ended.stderr);
     every_command_works(&student);
@@ -186,7 +133,7 @@ fn each_part_passes_once_it_is_written() {
 /// Runs the commands in the crate's README, except for long campaigns.
 #[track_caller]
 fn every_command_works(student: &Crate) {
-    let readme = fs::read_to_string(student.bench.path(student.name).join("README.md")).expect("there is one");
+    let readme = fs::read_to_string(student.path("README.md")).expect("there is one");
     let commands: Vec<&str> = readme
         .lines()
         .filter(|line| line.starts_with("    "))
@@ -195,36 +142,40 @@ fn every_command_works(student: &Crate) {
         .collect();
     assert!(commands.len() > 2, "{commands:?}");
     for command in commands {
-        if command.starts_with("cargo clippy") {
-            // `is_tidy` has run it, with the libraries that are already compiled.
+        if command.starts_with("cargo clippy") || command.starts_with("cargo doc") {
+            // `is_tidy` runs clippy, and the lints of CI make raftlab's documentation.
             continue;
         }
         let command = match command.split_once(" -n ") {
             // Long campaigns mostly repeat other tests, so this only checks that their parts exist.
             Some((campaign, _)) => campaign.replace(" test ", " list "),
-            None => command.replace(" --open", ""),
+            None => command.to_owned(),
         };
-        let shortened =
-            if command.starts_with("raftlab test ") || command.starts_with("raftlab check ") { " -n 1" } else { "" };
+        let shortened = match command.split(' ').collect::<Vec<_>>()[..] {
+            ["raftlab", "test" | "check", ..] => " -n 1 --verdict-only",
+            // Its tests of the parts only differ in the name that they pass to raftlab.
+            ["cargo", "test", ..] => " -- --skip part_2c --skip part_2d --skip part_3 --skip part_4",
+            _ => "",
+        };
         student.types(&format!("{command}{shortened}")).says(0, &[]);
     }
 }
 
 #[test]
-#[ignore = "builds a crate: ci/check.sh --slow runs it"]
+#[ignore = "builds a crate"]
 fn solution_passes_and_its_readme_commands_work() {
     let solution = Crate::new("solution", &["--solution"]);
     solution.is_tidy();
-    solution.raftlab("test 2A 2B kv-one-key 4A shards-static -n 1 --traces none").says(0, &["0 failed"]);
+    solution.raftlab("test 2A 2B kv-one-key 4A shards-static -n 1 --verdict-only --traces none").says(0, &["0 failed"]);
     every_command_works(&solution);
 }
 
 #[test]
-#[ignore = "builds a crate: ci/check.sh --slow runs it"]
+#[ignore = "builds a crate"]
 fn submission_for_an_earlier_release_passes() {
-    let student = Crate::new("earlier", &[]).unoptimised();
-    fs::remove_dir_all(student.bench.path("earlier/src")).expect("it is there");
-    common::copy_all(&Path::new(ROOT).join("tests/stored/submission"), &student.bench.path("earlier"));
+    let student = Crate::new("earlier", &[]);
+    fs::remove_dir_all(student.path("src")).expect("it is there");
+    common::copy_all(&Path::new(ROOT).join("tests/stored/submission"), &student.path(""));
     student.raftlab("test 2D kv-one-key 4A shards-static -n 1 --traces none").says(0, &["12 runs passed"]);
 }
 
@@ -257,7 +208,7 @@ mod bad_input {
     fn crate_name_is_made_valid_or_rejected() {
         let bench = Bench::new();
         bench.run(&["new", "6.824"]).says(0, &["created 6.824: crate `raft-6-824`"]);
-        bench.run(&["new", "some where/My Raft"]).says(0, &["crate `my-raft`", "cd 'some where/My Raft'"]);
+        bench.run(&["new", "some where/My Raft"]).says(0, &["crate `my-raft`", "cd 'some where/My Raft'", "test 2A"]);
         bench
             .run(&["new", "筏"])
             .says(2, &["a crate cannot have the name of the folder 筏", "use only letters from a to z"]);

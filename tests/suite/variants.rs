@@ -3,14 +3,14 @@
 //!
 //! Each variant plays a few iterations here. `variants/variants.rs` describes how to play many.
 
+use std::ops::RangeInclusive;
+
 use raftlab::api::{ServiceKind, Submission};
 use raftlab::base::Seed;
 use raftlab::lab::{Edition, Lab, Test};
 use raftlab::runner::{Player, play};
 
 use crate::variant as student;
-
-const ITERATIONS: u64 = 6;
 
 /// The tests that a variant need not pass, and why.
 const EXCLUDED: [(&str, &str, &str); 2] = [
@@ -61,13 +61,18 @@ fn plays(submission: &Submission, test: &Test) -> bool {
 
 #[track_caller]
 fn passes(variant: &str) {
+    passes_iterations(variant, 1..=2);
+}
+
+#[track_caller]
+fn passes_iterations(variant: &str, iterations: RangeInclusive<u64>) {
     let lab = Lab::course(Edition::To2023);
     let submission = submission(variant);
     for test in lab.tests().filter(|test| plays(&submission, test)) {
         if EXCLUDED.iter().any(|(name, path, _)| *name == variant && *path == test.path()) {
             continue;
         }
-        for iteration in 1..=ITERATIONS {
+        for iteration in iterations.clone() {
             let seed = Seed(0x5eed).of_run(&test.info.name, iteration);
             let run = play(test, Player::of(submission), seed, None, None);
             assert!(run.outcome.passed(), "{variant}, {}, {seed}: {:?}", test.path(), run.outcome);
@@ -77,139 +82,147 @@ fn passes(variant: &str) {
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn plain() {
     passes("plain");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn pre_vote() {
     passes("pre-vote");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn one_entry() {
     passes("one-entry");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn slow() {
     passes("slow");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn pipelined() {
     passes("pipelined");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn hesitant() {
     passes("hesitant");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn check_quorum() {
     passes("check-quorum");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn sends_first() {
     passes("sends-first");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn slow_elections() {
     passes("slow-elections");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn sends_twice() {
     passes("sends-twice");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn clockwork() {
     passes("clockwork");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn answers() {
     passes("answers");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn asks_again() {
     passes("asks-again");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn reinstalls() {
     passes("reinstalls");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn pieces() {
     passes("pieces");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn patient_clerk() {
     passes("patient-clerk");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn thrifty_controller() {
     passes("thrifty-controller");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn pulls_shards() {
     passes("pulls-shards");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn pushes_shards() {
     passes("pushes-shards");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn stops_shards_early() {
     passes("stops-shards-early");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn waits_for_controller() {
     passes("waits-for-controller");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "slow"]
 fn saves_commit() {
     passes("saves-commit");
 }
 
 #[test]
-#[ignore = "slow: ci/check.sh --full runs it"]
+#[ignore = "sweep"]
+fn sweep_more_seeds() {
+    for (variant, _) in student::VARIANTS {
+        passes_iterations(variant, 3..=6);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
 fn variants_pass_all_pinned_runs() {
     let lab = Lab::course(Edition::To2023);
     for (variant, path, seed, what) in PINNED {

@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 use super::trouble::Trouble;
 use crate::golang::find::source::pattern;
 
-/// The minor versions of Go that raftlab is tested with. `ci/checks/tools.sh` installs the first and the last. Later ones get the
+/// The minor versions of Go that raftlab is tested with. CI uses the last, and a sweep the first. Later ones get the
 /// patches of the last.
 pub(super) const OLDEST: u32 = 22;
 pub(super) const NEWEST: u32 = 27;

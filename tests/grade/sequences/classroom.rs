@@ -6,10 +6,9 @@
 use std::cell::RefCell;
 use std::fs;
 use std::path::PathBuf;
-use std::sync::OnceLock;
 
 use super::model::{DOWNLOADS, FIRST_OPTIONS, LOGINS, TESTS, Terms};
-use crate::common::{self, Ended};
+use crate::common::{self, Ended, fixture};
 use crate::go_class::class;
 use crate::school::{Files, School, files};
 
@@ -36,10 +35,10 @@ impl Drop for Classroom {
 impl Classroom {
     /// Returns a graded class. It has been merged from its slices, or graded as a whole.
     pub(super) fn new(seed: u64, is_merged: bool) -> Classroom {
-        static PREPARED: OnceLock<School> = OnceLock::new();
+        let (prepared, ()) = fixture::shared("classroom", || (prepare().bench, ()));
         let room =
             Classroom { school: School::for_go(), log: RefCell::new(format!("SEQUENCES={seed}..{}\n", seed + 1)) };
-        common::copy_all(&PREPARED.get_or_init(prepare).bench.path(""), &room.school.bench.path(""));
+        common::copy_all(&prepared.path(""), &room.school.bench.path(""));
         if is_merged {
             fs::remove_dir_all(room.school.bench.path("grades")).expect("it is there");
         }

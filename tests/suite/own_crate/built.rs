@@ -9,9 +9,9 @@ use crossbeam::channel::{self, Receiver};
 use regex::Regex;
 use saphyr::{LoadableYamlNode as _, Yaml};
 
+use crate::common::Ended;
 use crate::common::three_uses::{COMMIT, Edit, OwnRaft};
-use crate::common::{self, Ended};
-use crate::student::Crate;
+use crate::crates::Crate;
 
 const RAFT: &str = "src/raft.rs";
 const WINS: &str = "st.role = Role::Leader;";
@@ -28,19 +28,15 @@ const STORM: [Edit; 2] = [
     [RAFT, " || args.prev_log_index <= st.match_index[p]", ""],
 ];
 
-/// Each test needs another name, because all crates share their target folder.
 fn ticker(name: &'static str) -> Crate {
-    let own = Crate::new(name, &[]).unoptimised();
+    with_ticker(Crate::new(name, &[]))
+}
+
+fn with_ticker(own: Crate) -> Crate {
     own.types("mv src ../skeleton && mkdir src && cp ../skeleton/prints.rs src").says(0, &[]);
     fs::write(own.path(RAFT), include_str!("../../ticker/raft.rs")).unwrap();
     fs::write(own.path("src/main.rs"), include_str!("../../ticker/ticker.rs")).unwrap();
     edit(&own, ["src/main.rs", "mod raft;", "#[macro_use] mod prints; mod raft;"]);
-    // Unoptimised, each edit compiles in half the time.
-    edit(
-        &own,
-        ["Cargo.toml", "[profile.release.package]", &format!("[profile.release.package]\n{name}.opt-level = 0")],
-    );
-    own.types("cargo build --release").says(0, &[]);
     own
 }
 
@@ -117,7 +113,7 @@ fn only_a_solution_that_has_passed_gives_exit_code_0() {
     let test = "cd src && raftlab test initial-election -n 1 --junit report.xml";
     let passed = own.types(test);
     passed.says(0, &["building the crate exit-codes", "tested ticker"]);
-    assert!(own.path("src/report.xml").is_file() && passed.stdout.is_empty() && !passed.stderr.contains("first build"));
+    assert!(own.path("src/report.xml").is_file() && passed.stdout.is_empty());
 
     edit(&own, DOES_NOT_COMPILE);
     for options in ["", "--quiet"] {
@@ -218,10 +214,13 @@ fn workflow_of(own: &Crate) -> String {
     script
 }
 
+/// Only this test lets cargo compile raftlab from the manifest of a new crate.
 #[test]
 #[ignore = "builds a crate"]
 fn workflow_only_fails_after_a_regression_and_compiles_raftlab_once() {
-    let own = ticker("pushed");
+    let own = Crate::with_own_libraries("pushed");
+    own.raftlab("test initial-election -n 1").says(1, &["not written yet"]);
+    let own = with_ticker(own);
     fs::write(own.path("../steps"), workflow_of(&own)).unwrap();
     let push = || own.types(&format!("{COMMIT} && bash -e ../steps"));
     // The first commit only builds on its author's machine.
@@ -234,9 +233,11 @@ fn workflow_only_fails_after_a_regression_and_compiles_raftlab_once() {
     edit(&own, FAST_HEARTBEATS);
     push().says(1, &["does not show `heartbeat rate` in ", "worse than"]);
     // The old code has neither replaced the new program, nor made cargo take it for that.
-    let program = common::cache().join("target/release/pushed");
+    let program = own.target.join("release/pushed");
     for command in [program.to_str().unwrap(), "raftlab"] {
-        own.types(&format!("{command} test initial-election -n 1")).says(1, &["heartbeat rate"]);
+        let ended = own.types(&format!("{command} test initial-election -n 1"));
+        ended.says(1, &["heartbeat rate"]);
+        assert!(!ended.stderr.contains("first build"), "{}", ended.stderr);
     }
 
     fs::write(own.path("../rustc"), "#!/bin/sh\necho \"$CARGO_PKG_NAME\" >>\"$0.log\"; exec \"$@\"").unwrap();

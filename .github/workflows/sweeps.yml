@@ -1,5 +1,5 @@
-# Runs what takes too long for every push, with one job for each stage of ci/sweeps/run.sh.
-name: night
+# Runs the sweeps, with one job for each stage of ci/sweeps/run.sh.
+name: sweeps
 
 on:
   schedule:
@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [slow, bugs, go, libraries, platforms, fuzz, slurm, semver, seeds]
+        stage: [tests, bugs, go, libraries, platforms, fuzz, slurm, seeds]
         include:
           - stage: platforms
             packages: musl-tools qemu-user gcc-aarch64-linux-gnu libc6-dev-arm64-cross wine wine64 gcc-mingw-w64-x86-64
@@ -25,9 +25,6 @@ jobs:
     timeout-minutes: 360
     steps:
       - uses: actions/checkout@v7
-        with:
-          # The stage `semver` builds the last release, which is an earlier commit.
-          fetch-depth: 0
       - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
       - if: matrix.packages
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends ${{ matrix.packages }}

@@ -1,0 +1,74 @@
+//! Each restriction of the sandbox works by itself. Hostile submissions cannot show that, because WebAssembly stops them first.
+#![cfg(target_os = "linux")]
+
+use std::fs;
+use std::io::{self, ErrorKind};
+use std::net::UdpSocket;
+use std::process::Command;
+
+use raftlab::sandbox::Confinement;
+use rustix::process::{Resource, getppid, getrlimit, getuid, setsid, test_kill_process};
+
+use crate::common::{self, Bench, in_own_process};
+
+/// Runs `attempts` in a confined thread. The other threads stay free, so that the test can clean up.
+fn confined(confinement: &Confinement, attempts: impl FnOnce() + Send) {
+    std::thread::scope(|scope| {
+        scope.spawn(|| match confinement.apply().first() {
+            Some(gap) => common::skip(&gap.to_string()),
+            None => attempts(),
+        });
+    });
+}
+
+#[track_caller]
+fn assert_refused<T>(result: Result<T, impl Into<io::Error>>) {
+    assert_eq!(result.err().map(|error| error.into().kind()), Some(ErrorKind::PermissionDenied));
+}
+
+#[test]
+fn only_the_named_files_can_be_used() {
+    in_own_process("sandbox::only_the_named_files_can_be_used", || {
+        let bench = Bench::new();
+        let [readable, writable, other] = ["readable", "writable", "other"].map(|name| {
+            bench.write(name, "text");
+            bench.path(name)
+        });
+        let (reads, writes) = (vec![readable.clone()], vec![writable.clone()]);
+        confined(&Confinement { reads, writes, file_size: 100, ..Confinement::default() }, || {
+            assert_eq!(fs::read(&readable).unwrap(), b"text");
+            fs::write(&writable, "new").unwrap();
+            assert_refused(fs::write(&readable, "new"));
+            assert_refused(fs::read(&other));
+            assert_refused(fs::remove_file(&other));
+            assert_refused(fs::write(bench.path("new"), ""));
+        });
+    });
+}
+
+#[test]
+fn network_and_other_processes_are_out_of_reach() {
+    in_own_process("sandbox::network_and_other_processes_are_out_of_reach", || {
+        confined(&Confinement { reads: vec!["/".into()], ..Confinement::default() }, || {
+            // Landlock only covers TCP.
+            assert_refused(UdpSocket::bind("127.0.0.1:0"));
+            assert_refused(setsid());
+            assert_refused(test_kill_process(getppid().unwrap()));
+            assert_refused(Command::new("true").status());
+        });
+    });
+}
+
+#[test]
+fn limits_are_permanent_and_the_superuser_is_gone() {
+    in_own_process("sandbox::limits_are_permanent_and_the_superuser_is_gone", || {
+        let (memory, processor_seconds) = (Some(4 << 30), Some(60));
+        let confinement =
+            Confinement { memory, processor_seconds, file_size: 100, becomes_nobody: true, ..Confinement::default() };
+        confined(&confinement, || {
+            let limits = [Resource::As, Resource::Cpu, Resource::Fsize].map(|resource| getrlimit(resource).maximum);
+            assert_eq!(limits, [memory, processor_seconds, Some(100)]);
+            assert!(!getuid().is_root());
+        });
+    });
+}
