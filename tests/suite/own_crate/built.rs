@@ -142,7 +142,7 @@ fn prints_reach_the_trace_and_change_neither_the_run_nor_json() {
         }
         let found = own.raftlab("replay initial-election --iteration 1 --only info");
         let texts = Regex::new(r"(?m)^\d{3}\.\d{6} INFO S\d\.1 T1 |:\d+").unwrap().replace_all(found.text(), "");
-        assert_eq!(texts, "[src/raft.rs] Role::Leader = Leader\nMINE ()\nMINE 2\nMINE 3\nMINE 4\n");
+        assert_eq!(texts, "[./src/raft.rs] Role::Leader = Leader\nMINE ()\nMINE 2\nMINE 3\nMINE 4\n");
     };
     // Without the effect of the argument, nobody would lead.
     let prints =
