@@ -77,12 +77,11 @@ impl Bug {
     }
 }
 
-/// Returns the first bug for each list of rules, unless `tests/cases` already runs that bug.
+/// Returns the first bug for each list of rules.
 fn one_for_each_rule(reference: &str) -> Vec<Bug> {
     let mut covered = BTreeSet::new();
     let mut bugs = Bug::all_of(reference);
     bugs.retain(|bug| covered.insert(bug.header("found by: ").to_owned()));
-    bugs.retain(|bug| !bug.is_a_case());
     assert!(bugs.len() > 5, "only {} bugs are left", bugs.len());
     bugs
 }
@@ -96,7 +95,8 @@ fn each_rule_catches_a_bug_despite_habits() {
 
 #[test]
 fn each_rule_catches_a_bug_of_2026() {
-    for bug in one_for_each_rule("go2026") {
+    // These bugs get no habits, so a case with the same bug checks the same.
+    for bug in one_for_each_rule("go2026").iter().filter(|bug| !bug.is_a_case()) {
         bug.assert_caught_in_2026();
     }
 }

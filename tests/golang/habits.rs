@@ -86,7 +86,7 @@ fn assert_harmless(groups: Vec<Habits>) {
             "swarm-3",
             "late-messages",
             "-n",
-            "1",
+            "2",
             "--rules",
             "wrong-step",
             "--traces",

@@ -520,7 +520,7 @@ fn hundreds_of_goroutines_may_poll() {
 	}
 	go rf.apply()";
     let solution = Solution::new().with("raft/raft.go", "\tgo rf.apply()", polls);
-    solution.run(&["test", "3A/initial-election", "-n", "1", "--verdict-only", "--traces", "none"]).says(0, &[]);
+    solution.run(&["test", "3A/initial-election", "-n", "1", "--traces", "none"]).says(0, &[]);
 }
 
 #[test]
@@ -557,7 +557,7 @@ func watch() {
     let watch = format!("{WATCH}{RESTART}");
     let solution = Solution::new().with("raft/raft.go", RESTART, &watch);
     let solution = solution.with("raft/raft.go", "\tgo rf.apply()", "\tgo watch()\n\tgo rf.apply()");
-    solution.run(&["test", "3A/initial-election", "-n", "1", "--verdict-only", "--traces", "none"]).says(0, &[]);
+    solution.run(&["test", "3A/initial-election", "-n", "1", "--traces", "none"]).says(0, &[]);
 }
 
 #[test]
@@ -676,9 +676,7 @@ fn endless_loop_is_reported_with_its_location() {
 fn server_may_work_for_seconds_while_it_saves() {
     let works = "\trf.restore()\n\tfor i := 0; me == 0 && i < 20; i++ {\n\t\tfor j := 0; j < 20_000_000; j++ {\n\t\t}\n\t\trf.persist()\n\t}\n";
     let solution = Solution::new().with("raft/raft.go", "\trf.restore()\n", works);
-    solution
-        .run(&["test", "3B/basic-agree", "-n", "1", "--verdict-only", "--traces", "none"])
-        .says(0, &["1 run passed"]);
+    solution.run(&["test", "3B/basic-agree", "-n", "1", "--traces", "none"]).says(0, &["1 run passed"]);
 }
 
 #[test]
