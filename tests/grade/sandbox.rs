@@ -1,4 +1,4 @@
-//! Each restriction of the sandbox works by itself. Hostile submissions cannot show that, because WebAssembly stops them first.
+//! Each restriction of the sandbox works by itself. WebAssembly stops most hostile submissions before they meet one.
 #![cfg(target_os = "linux")]
 
 use std::fs;
