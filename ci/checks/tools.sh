@@ -50,7 +50,5 @@ fi
 # The newest version that raftlab supports.
 PATH=$(ci/go.sh 1.27 "$tools")/bin:$PATH
 export PATH WASM_RUSTC
-# Tests share native code, which a full cache would drop.
-export RAFTLAB_CACHE_LIMIT=16GiB
 # Go's compiler and linker are faster if they collect garbage less often.
 export GOGC=400
