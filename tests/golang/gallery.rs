@@ -38,11 +38,12 @@ impl Bug {
         self.header("found by: ").split(", ").collect()
     }
 
-    /// Returns whether a case with its name expects one of its rules.
+    /// Returns whether a case with its name plants this bug in the reference of 2026.
     fn is_a_case(&self) -> bool {
-        entries("tests/snapshots").iter().any(|folder| {
-            let report = std::fs::read_to_string(folder.join(format!("{}.txt", self.name))).unwrap_or_default();
-            self.rules().iter().any(|rule| report.contains(rule))
+        entries("tests/cases").iter().any(|folder| {
+            let case = std::fs::read_to_string(folder.join(format!("{}.patch", self.name))).unwrap_or_default();
+            let has = |header: &str| case.lines().any(|line| line == header);
+            has("base: labs/go2026") && has(&format!("bug: {}", self.name))
         })
     }
 
@@ -51,15 +52,15 @@ impl Bug {
         Solution::new().with_services().with_bug(&self.patch).with_habits(habits)
     }
 
-    fn assert_caught_with(&self, habits: &Habits) {
-        self.assert_caught(&self.with_habits(habits), &format!("with {:?}", habits.keys()));
+    fn catch_with(&self, habits: &Habits) -> Result<(), String> {
+        self.catch(&self.with_habits(habits), &format!("with {:?}", habits.keys()))
     }
 
-    fn assert_caught_in_2026(&self) {
-        self.assert_caught(&of_2026().with_bug(&self.patch), "in 2026");
+    fn catch_in_2026(&self) -> Result<(), String> {
+        self.catch(&of_2026().with_bug(&self.patch), "in 2026")
     }
 
-    fn assert_caught(&self, solution: &Solution, context: &str) {
+    fn catch(&self, solution: &Solution, context: &str) -> Result<(), String> {
         let places = self.header("where: ");
         let is_one_test = places.contains('/') && !places.contains(' ');
         let iterations = if is_one_test { 200 } else { 20 };
@@ -73,8 +74,16 @@ impl Bug {
             found.extend(also.chain([&run["failure"]]).map(|finding| finding["rule"].clone()));
         }
         let has_rule = self.rules().into_iter().any(|rule| found.contains(&rule.into()));
-        assert!(ended.code == Some(1) && has_rule, "{} {context} gives {found:?}:\n{}", self.name, ended.stderr);
+        if ended.code == Some(1) && has_rule {
+            return Ok(());
+        }
+        Err(format!("{} {context} gives {found:?}:\n{}", self.name, ended.stderr))
     }
+}
+
+fn assert_all_caught(results: impl Iterator<Item = Result<(), String>>) {
+    let missed: Vec<String> = results.filter_map(Result::err).collect();
+    assert!(missed.is_empty(), "{}", missed.join("\n"));
 }
 
 /// Returns the first bug for each list of rules.
@@ -88,17 +97,13 @@ fn one_for_each_rule(reference: &str) -> Vec<Bug> {
 
 #[test]
 fn each_rule_catches_a_bug_despite_habits() {
-    for bug in one_for_each_rule("go") {
-        bug.assert_caught_with(&groups_for(&bug.name)[0]);
-    }
+    assert_all_caught(one_for_each_rule("go").iter().map(|bug| bug.catch_with(&groups_for(&bug.name)[0])));
 }
 
 #[test]
 fn each_rule_catches_a_bug_of_2026() {
     // These bugs get no habits, so a case with the same bug checks the same.
-    for bug in one_for_each_rule("go2026").iter().filter(|bug| !bug.is_a_case()) {
-        bug.assert_caught_in_2026();
-    }
+    assert_all_caught(one_for_each_rule("go2026").iter().filter(|bug| !bug.is_a_case()).map(Bug::catch_in_2026));
 }
 
 /// A change of a reference should show at once which patches it breaks, and not only in a sweep.
@@ -117,17 +122,15 @@ fn all_bugs_apply_with_all_habits() {
 #[test]
 #[ignore = "sweep"]
 fn sweep_all_bugs_with_all_habits() {
+    let mut results = Vec::new();
     for bug in Bug::all_of("go") {
-        for habits in groups_for(&bug.name) {
-            bug.assert_caught_with(&habits);
-        }
+        results.extend(groups_for(&bug.name).iter().map(|habits| bug.catch_with(habits)));
     }
+    assert_all_caught(results.into_iter());
 }
 
 #[test]
 #[ignore = "sweep"]
 fn sweep_all_bugs_of_2026() {
-    for bug in Bug::all_of("go2026") {
-        bug.assert_caught_in_2026();
-    }
+    assert_all_caught(Bug::all_of("go2026").iter().map(Bug::catch_in_2026));
 }
