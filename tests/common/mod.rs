@@ -243,7 +243,7 @@ pub(crate) fn in_own_process(name: &str, test: fn()) {
         return test();
     }
     let mut process = std::process::Command::new(std::env::current_exe().expect("this program has a file"));
-    process.args(["--exact", name]).env(IS_OWN, "1").env("XDG_CACHE_HOME", go_cache());
+    process.args(["--exact", name]).env(IS_OWN, "1").env("XDG_CACHE_HOME", go_cache()).envs(QUICK_COMPILER);
     let ended = run(process);
     assert!(ended.text().contains("ok. 1 passed"), "{}{}", ended.text(), ended.stderr);
     // This has the reports of `skip`.

@@ -70,6 +70,7 @@ mod terminal {
             script
                 .envs([("TERM", "xterm"), ("SHELL", "/bin/sh"), ("NO_COLOR", "1")])
                 .env("XDG_CACHE_HOME", crate::common::go_cache())
+                .envs(crate::common::QUICK_COMPILER)
                 .env("TMPDIR", solution.0.path("tmp"));
             let mut script = script.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it is installed");
             let (stdout, (sender, output)) = (script.stdout.take().expect("it is a pipe"), channel::unbounded());
