@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use crate::sources::{Functions, without_comment};
 use crate::trace::Digest;
 
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
@@ -12,6 +13,11 @@ pub(crate) struct Code {
     pub(crate) programs: BTreeMap<String, String>,
     /// A digest of each function, by [`Code::key`].
     pub(super) functions: BTreeMap<String, String>,
+    #[serde(default)]
+    pub(crate) bodies: Functions,
+    /// A digest of the content of each test, by its path.
+    #[serde(default)]
+    pub(crate) tests: BTreeMap<String, String>,
 }
 
 impl Code {
@@ -22,6 +28,9 @@ impl Code {
         digest.bytes(known.as_bytes());
         digest.bytes(text.as_bytes());
         *known = digest.to_string();
+        for line in text.lines() {
+            self.bodies.add(file, name, without_comment(line));
+        }
     }
 
     pub(crate) fn has_functions(&self) -> bool {

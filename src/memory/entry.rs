@@ -7,10 +7,11 @@ use serde::{Deserialize, Serialize};
 use super::checks::{DETERMINISM, unread_variables};
 use super::code::Code;
 use super::sighting::{Evidence, Example, Rate, Sighting, run_key};
-use crate::base::Seed;
+use crate::base::{OrderBy as _, Seed};
 use crate::diagnosis::Problem;
 use crate::oracle::SAMPLED_RULES;
 use crate::runner::internal::{Diagnosis, Finding, ProblemId, Summary};
+use crate::sources::Move;
 use crate::trace::Digest;
 
 /// Most edits repair nothing outside of their own functions, and each is another chance for a false "fixed". So a problem
@@ -53,6 +54,8 @@ pub(super) enum State {
     /// Its own functions had changed when the fix was confirmed.
     FixedInPlace,
     FixedElsewhere,
+    /// All tests that have shown it have been edited since, so nothing can confirm it or its fix.
+    TestChanged,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -79,6 +82,9 @@ pub(crate) struct Entry {
     pub(super) fully_checked: String,
     /// The digests of its functions when a check has spent its budget without confirming a fix.
     pub(super) postponed: Option<Vec<String>>,
+    /// Where code of its functions has gone since it was last seen.
+    #[serde(default)]
+    pub(super) possible_moves: Vec<Move>,
 }
 
 impl Entry {
@@ -98,6 +104,7 @@ impl Entry {
             functions: BTreeMap::new(),
             fully_checked: String::new(),
             postponed: None,
+            possible_moves: Vec::new(),
             name,
         }
     }
@@ -128,6 +135,7 @@ impl Entry {
             let is_sampled = SAMPLED_RULES.contains(&&*lead.finding.rule) && sums.sampled > 0;
             let sighting = Sighting {
                 test: sums.test.path(),
+                test_digest: code.tests.get(&sums.test.path()).cloned(),
                 rule: lead.finding.rule.clone(),
                 example,
                 rate: Rate { failed, played: if is_sampled { sums.sampled } else { sums.played } },
@@ -193,6 +201,23 @@ impl Entry {
 
     pub(crate) fn is_open(&self) -> bool {
         self.state == State::Open
+    }
+
+    pub(super) fn is_fixed(&self) -> bool {
+        matches!(self.state, State::FixedInPlace | State::FixedElsewhere)
+    }
+
+    /// Lets a test that is as before stand in for an edited one, and opens the problem again if its test has returned.
+    pub(super) fn follow_tests(&mut self, code: &Code) {
+        for sighting in self.sightings.iter_mut().filter(|sighting| sighting.test_digest.is_none()) {
+            sighting.test_digest = code.tests.get(&sighting.test).cloned();
+        }
+        self.sightings.order_by_key(|sighting| sighting.has_changed_test(code));
+        let is_as_before =
+            |sighting: &Sighting| code.tests.contains_key(&sighting.test) && !sighting.has_changed_test(code);
+        if self.state == State::TestChanged && self.sightings.iter().any(is_as_before) {
+            self.state = State::Open;
+        }
     }
 
     pub(crate) fn reported(&self) -> &Sighting {

@@ -67,5 +67,6 @@ fn converted(old: OldSighting, rule: &str) -> Sighting {
         failing: [run_key(seed)].into(),
         evidence: Evidence::default(),
         test: old.test,
+        test_digest: None,
     }
 }

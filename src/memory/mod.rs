@@ -11,12 +11,14 @@
 //! | `entry` | All that is remembered of a problem |
 //! | `record` | All problems of a solution, and how the changes of two commands are merged |
 //! | `tracker` | Adds a campaign to the record, and says what has become of each problem |
+//! | `moves` | Follows problems into renamed, moved and extracted functions |
 //! | `migrate` | The open problems of release 0.1.4 |
 
 mod checks;
 mod code;
 mod entry;
 mod migrate;
+mod moves;
 mod record;
 mod sighting;
 #[cfg(test)]

@@ -9,7 +9,7 @@ use super::sighting::{CAMPAIGNS, Example, Tried};
 use crate::base::OrderBy as _;
 use crate::diagnosis::Problem;
 use crate::runner::internal::{ProblemId, Summary};
-use crate::sources::UsedFiles;
+use crate::sources::{Functions, UsedFiles};
 
 /// Maximum number of fixed problems that are remembered. Open ones have no limit.
 const FIXED: usize = 100;
@@ -21,6 +21,9 @@ pub(crate) struct Record {
     tests: Vec<TestHistory>,
     /// Each content that the files have had which the servers use. Its place in this list is a part of a program's digest.
     pub(crate) data_files: Vec<UsedFiles>,
+    /// The functions as the last command has seen them.
+    #[serde(default)]
+    pub(super) bodies: Functions,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -49,10 +52,14 @@ impl Record {
         self.tests.iter().any(|history| history.test == test && history.idle_rules.iter().all(|idle| idle != rule))
     }
 
-    /// Opens the problems again whose program or whose functions have returned.
+    /// Follows the edits since the last command, and opens the problems again whose program, functions or test have returned.
     pub(crate) fn reopen(&mut self, code: &Code) {
+        self.follow_edits(code);
         for entry in &mut self.problems {
-            if entry.is_in(code) || entry.state == State::FixedInPlace && !entry.is_edited(code) {
+            entry.follow_tests(code);
+            let has_program_again = entry.is_fixed() && entry.is_in(code);
+            let is_fix_undone = entry.state == State::FixedInPlace && !entry.is_edited(code);
+            if has_program_again || is_fix_undone {
                 entry.state = State::Open;
             }
         }
@@ -61,8 +68,11 @@ impl Record {
 
     /// Adds the problems of a campaign, and returns the ID of each one that is remembered. This closes nothing.
     pub(crate) fn add_campaign(&mut self, summary: &Summary, code: &Code, checks: Checks) -> Vec<Option<u64>> {
+        let problems = summary.problems();
+        self.follow_edits(code);
+        self.follow_findings(&problems);
         let mut ids = Vec::new();
-        for problem in summary.problems() {
+        for problem in problems {
             ids.push(self.add_problem(&problem, summary, code, &ids));
         }
         self.add_runs(summary, code, checks);

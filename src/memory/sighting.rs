@@ -71,6 +71,8 @@ pub(super) struct Evidence {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) struct Sighting {
     pub(crate) test: String,
+    /// Identifies the content of that test. Release 0.1.6 and earlier ones did not store it.
+    pub(super) test_digest: Option<String>,
     /// The rule or the check that has found the problem there.
     pub(crate) rule: String,
     pub(crate) example: Example,
@@ -86,6 +88,11 @@ pub(crate) struct Sighting {
 }
 
 impl Sighting {
+    /// Returns whether its test now has another content. The runs of that test say nothing about this sighting.
+    pub(crate) fn has_changed_test(&self, code: &Code) -> bool {
+        self.test_digest.as_ref().zip(code.tests.get(&self.test)).is_some_and(|(then, now)| then != now)
+    }
+
     pub(crate) fn has_sampled_rule(&self) -> bool {
         SAMPLED_RULES.contains(&&*self.rule)
     }
@@ -138,6 +145,9 @@ impl Sighting {
 
     /// Adds what was known before. `is_fair` says that no run of this sighting was chosen because it had failed.
     pub(super) fn inherit(&mut self, earlier: &Sighting, is_fair: bool) {
+        if earlier.test_digest.is_some() && earlier.test_digest != self.test_digest {
+            return;
+        }
         let is_reliable = is_fair && self.rate.failed >= ENOUGH_FAILURES;
         // Only a run that passes can show that the problem has become rarer.
         let is_rarer =

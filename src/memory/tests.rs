@@ -13,6 +13,10 @@ struct Campaign {
     program: &'static str,
     /// The code of the function `vote`.
     vote: &'static str,
+    /// The code of the function `grant`. An empty function does not exist.
+    grant: &'static str,
+    /// The content of the test.
+    test: &'static str,
     seed: u64,
     rule: &'static str,
     /// The function that the diagnosis blames.
@@ -20,8 +24,18 @@ struct Campaign {
     is_sampled: bool,
 }
 
-const WRONG: Campaign =
-    Campaign { program: "a", vote: "wrong", seed: 1, rule: "one", blamed: "vote", is_sampled: false };
+const LINE: &str = "rf.votedFor = args.Candidate";
+
+const WRONG: Campaign = Campaign {
+    program: "a",
+    vote: "wrong",
+    grant: "",
+    test: "crash",
+    seed: 1,
+    rule: "one",
+    blamed: "vote",
+    is_sampled: false,
+};
 const REPAIRED: Campaign = Campaign { program: "b", vote: "right", ..WRONG };
 
 impl Campaign {
@@ -31,6 +45,8 @@ impl Campaign {
         let mut code = Code::default();
         code.programs.insert(test.path(), self.program.to_owned());
         code.add_function("a.go", "vote", self.vote);
+        code.add_function("b.go", "grant", self.grant);
+        code.tests.insert(test.path(), self.test.to_owned());
         record.reopen(&code);
         let checks = Checks { rules: RuleSet::ALL, mode: Mode::Check, repeats_all_runs: false };
         let mut tracker = Tracker::new(record.clone(), code.clone(), checks, Seed(self.seed));
@@ -64,7 +80,8 @@ impl Campaign {
     }
 
     fn diagnosis(self) -> Diagnosis {
-        let line = serde_json::json!({ "file": "a.go", "path": "", "line": 1, "function": self.blamed, "text": "", "says": "" });
+        let file = if self.blamed == "grant" { "b.go" } else { "a.go" };
+        let line = serde_json::json!({ "file": file, "path": "", "line": 1, "function": self.blamed, "text": LINE, "says": "" });
         let stored = serde_json::json!({ "locations": [line], "notes": [""], "duty": "vote once", "is_certain": true });
         serde_json::from_value(stored).expect("it is a diagnosis")
     }
@@ -191,5 +208,43 @@ fn fix_does_not_hold_if_another_command_has_had_a_run_that_can_hide_the_problem(
     for (first, mut second) in [(&fixes, doubts.clone()), (&doubts, fixes.clone())] {
         second.merge(&base, first);
         assert_eq!(open(&second), 2);
+    }
+}
+
+#[test]
+fn problem_follows_its_code_there_and_back() {
+    let original = Campaign { vote: LINE, ..WRONG };
+    for (rest, is_of_earlier_release) in [("", false), ("rf.grant()", false), ("", true), ("rf.grant()", true)] {
+        let mut record = original.rare();
+        if is_of_earlier_release {
+            record.bodies = Default::default();
+        }
+        let moved = Campaign { program: "b", vote: rest, grant: LINE, blamed: "grant", ..WRONG };
+        for campaign in [moved, original] {
+            assert_eq!(campaign.play(&mut record, 1..=99, &[50]), [Change::StillThere], "{rest:?}");
+            let functions = record.problems.iter().map(|entry| entry.name.id().function_of_step());
+            assert_eq!(Vec::from_iter(functions), [Some(campaign.blamed)]);
+        }
+    }
+}
+
+#[test]
+fn problem_can_stay_behind_or_be_fixed_when_code_moves() {
+    let record = Campaign { vote: LINE, ..WRONG }.rare();
+    let split = Campaign { program: "b", vote: "rf.grant()", grant: LINE, ..WRONG };
+    assert_eq!(split.play(&mut record.clone(), [7], &[7]), [Change::StillThere]);
+    assert_eq!(split.play(&mut record.clone(), 1..=70, &[]), [Change::Fixed { runs: 43 }]);
+}
+
+#[test]
+fn edited_test_confirms_no_fix_and_keeps_no_problem_open() {
+    for campaign in [WRONG, REPAIRED] {
+        let mut record = WRONG.rare();
+        let edited = Campaign { test: "no crash", ..campaign };
+        assert_eq!(edited.play(&mut record, 1..=99, &[]), [Change::TestChanged]);
+        assert_eq!(edited.play(&mut record, 1..=99, &[]), []);
+        assert_eq!(open(&record), 0);
+        assert_eq!(edited.play(&mut record.clone(), [1], &[1]), [Change::StillThere]);
+        assert_eq!(REPAIRED.play(&mut record, [7], &[]), [Change::Unconfirmed { runs: 1, needed: 33 }]);
     }
 }

@@ -4,7 +4,7 @@ use super::checks::Checks;
 use super::code::Code;
 use super::entry::{Entry, Name, State};
 use super::record::Record;
-use super::sighting::{Rate, run_key};
+use super::sighting::{Rate, Sighting, run_key};
 use crate::base::Seed;
 use crate::diagnosis::Problem;
 use crate::runner::internal::{ProblemId, RunResult, Summary};
@@ -29,6 +29,8 @@ pub(crate) enum Change {
     NotReached,
     /// Its check has judged no run.
     Unchecked,
+    /// The tests that have shown it have been edited.
+    TestChanged,
     /// The same rule or check still fails, but not provably for the same reason.
     Hidden,
     /// No run has shown it, but this program has had it before.
@@ -46,8 +48,8 @@ pub(crate) enum Change {
 impl Change {
     /// Returns whether it is unknown if the code has the problem.
     pub(crate) fn is_undecided(self) -> bool {
-        use Change::{Hidden, NotReached, NotRepeated, Unchecked, Unconfirmed};
-        matches!(self, Unconfirmed { .. } | NotRepeated | NotReached | Unchecked | Hidden)
+        use Change::{Hidden, NotReached, NotRepeated, TestChanged, Unchecked, Unconfirmed};
+        matches!(self, Unconfirmed { .. } | NotRepeated | NotReached | Unchecked | TestChanged | Hidden)
     }
 }
 
@@ -139,7 +141,8 @@ impl Tracker {
     pub(crate) fn is_new_error(&self, problem: &Problem<'_>, is_strict: bool) -> bool {
         let can_be = |entry: &Entry| {
             let are_proven = entry.name.diagnosis.is_proven() && problem.diagnosis().is_proven();
-            entry.is_shown_by(problem) || entry.resembles(problem) && !are_proven
+            let has_moved = entry.if_moved().any(|moved| moved.is_shown_by(problem));
+            entry.is_shown_by(problem) || has_moved || entry.resembles(problem) && !are_proven
         };
         problem.is_error && !self.known_errors(is_strict).any(can_be)
     }
@@ -151,11 +154,16 @@ impl Tracker {
                 continue;
             }
             let test = result.test.path();
-            let Some(place) = entry.sightings.iter().position(|sighting| sighting.test == test) else { continue };
+            let is_own = |sighting: &Sighting| sighting.test == test && !sighting.has_changed_test(&self.code);
+            let Some(place) = entry.sightings.iter().position(is_own) else { continue };
             tally.played += 1;
             let sighting = &entry.sightings[place];
             let finding = entry.finding_of(sighting);
-            if result.run.findings().any(|found| ProblemId::of(found).can_be(ProblemId::of(finding))) {
+            let can_show = |entry: &Entry| {
+                let own = ProblemId::of(entry.finding_of(sighting));
+                result.run.findings().any(|found| ProblemId::of(found).can_be(own))
+            };
+            if can_show(entry) || entry.if_moved().any(|moved| can_show(&moved)) {
                 tally.suspect.get_or_insert_with(|| result.clone());
                 entry.sightings[place].evidence_mut(&self.code).is_ambiguous = true;
                 continue;
@@ -184,6 +192,7 @@ impl Tracker {
     /// Notes which problems some runs with their diagnoses have shown.
     pub(crate) fn recognise(&mut self, summary: &Summary) {
         let problems = summary.problems();
+        self.record.follow_findings(&problems);
         for (entry, tally) in self.record.problems.iter_mut().zip(&mut self.tallies) {
             let own = problems.iter().find(|problem| entry.is_shown_by(problem)).map(Problem::lead);
             // Many mistakes can lead to one symptom, so a consequence does not bring a fixed problem back.
@@ -215,8 +224,11 @@ impl Tracker {
     pub(crate) fn change(&self, place: usize) -> Option<Change> {
         let (entry, tally, code) = (self.entry(place), &self.tallies[place], &self.code);
         if tally.is_seen {
-            let was_fixed = tally.announced.is_some() || !self.before.problems[place].is_open();
+            let was_fixed = tally.announced.is_some() || self.before.problems[place].is_fixed();
             return Some(if was_fixed { Change::Back } else { Change::StillThere });
+        }
+        if entry.is_open() && entry.reported().has_changed_test(code) {
+            return Some(Change::TestChanged);
         }
         if tally.announced.is_some() || tally.played == 0 {
             return tally.announced;
@@ -283,6 +295,7 @@ impl Tracker {
                 entry.state = if is_edited { State::FixedInPlace } else { State::FixedElsewhere };
                 self.tallies[place].announced = change;
             }
+            Some(Change::TestChanged) => entry.state = State::TestChanged,
             Some(Change::Unconfirmed { .. }) if has_spent_budget => {
                 entry.postponed = Some(entry.functions_in(&self.code))
             }
@@ -335,7 +348,9 @@ impl Tracker {
         let rule = &problem.lead().finding.rule;
         let mut tests = problem.runs().into_keys().map(|test| summary.tests[test].test.path());
         let was_checked = tests.any(|test| self.before.has_checked(&test, rule));
-        let was_hidden = self.open().any(|(_, entry)| entry.resembles(problem));
+        let can_hide =
+            |entry: &Entry| entry.resembles(problem) || entry.if_moved().any(|moved| moved.resembles(problem));
+        let was_hidden = self.open().any(|(_, entry)| can_hide(entry));
         (was_checked && !was_hidden).then_some(Change::New)
     }
 }

@@ -23,6 +23,7 @@ fn reason(change: Change, test: &str) -> String {
         Change::Unconfirmed { runs, needed } => &format!("{runs} of the {needed} new runs that confirm a fix"),
         Change::NotRepeated => &format!("a fix also needs its reported run, which `check {}` repeats", line(test)),
         Change::NotReached => "its runs ended too early",
+        Change::TestChanged => "its test has changed",
         Change::Unchecked => "its rule was off or blind",
         Change::Hidden => "runs still fail in this way, perhaps for another reason",
         Change::StepRemains { line } => &format!("no run fails for it now, but line {line} still makes the mistake"),
@@ -38,7 +39,7 @@ pub(crate) fn settled_line(changed: &Changed, terms: &Terms) -> Option<String> {
     let label = match change {
         Change::Fixed { .. } => "Fixed:".green(),
         Change::Unconfirmed { .. } | Change::NotRepeated => "Not seen:".yellow(),
-        Change::NotReached | Change::Unchecked | Change::Hidden => "Not checked:".yellow(),
+        Change::NotReached | Change::Unchecked | Change::TestChanged | Change::Hidden => "Not checked:".yellow(),
         Change::Unchanged | Change::StepRemains { .. } => "Still open:".yellow(),
         Change::StillThere | Change::Back | Change::New => "Still there:".red(),
     };
@@ -60,7 +61,7 @@ pub(crate) fn fixes_text(folder: Option<&Path>, verdict: &Verdict<'_>) -> String
         let (row, reason) = match change {
             Change::Fixed { runs } => (0, format!(" (95 % confidence after {})", count(runs, "run"))),
             Change::Unconfirmed { .. } | Change::NotRepeated => (1, reason(change, test)),
-            Change::NotReached | Change::Unchecked | Change::Hidden => (2, reason(change, test)),
+            Change::NotReached | Change::Unchecked | Change::TestChanged | Change::Hidden => (2, reason(change, test)),
             Change::Unchanged | Change::StepRemains { .. } => (3, reason(change, test)),
             Change::StillThere | Change::Back => (4, String::new()),
             Change::New => (5, String::new()),

@@ -9,6 +9,7 @@
 //! | `package` | The package of the running program, and its files |
 //! | `listing` | The lines of a submission in Go or Rust, with their functions |
 //! | `line`, `syntax`, `rust_syntax` | What such a line and its function do |
+//! | `functions` | Where an edit has moved the code of a function |
 //! | `manifest` | Generates the manifest of a crate that contains an implementation |
 //! | `cargo` | Starts cargo |
 //! | `signs` | What to look for, as a table |
@@ -25,6 +26,7 @@
 
 mod cargo;
 mod containers;
+mod functions;
 mod imports;
 mod line;
 mod listing;
@@ -43,6 +45,7 @@ mod used_files;
 mod walk;
 
 pub(crate) use cargo::cargo;
+pub(crate) use functions::{Function, Functions, Move, without_comment};
 pub use line::Line;
 pub use listing::Listing;
 pub(crate) use manifest::{OVERRIDES, manifest_with};

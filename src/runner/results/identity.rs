@@ -8,6 +8,7 @@ use super::location::Location;
 use super::piece::Piece;
 use crate::fact::internal::Fact;
 use crate::runner::run::outcome::Finding;
+use crate::sources::Move;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ProblemId<'a> {
@@ -84,6 +85,17 @@ impl<'a> ProblemId<'a> {
         }
         let names: Vec<String> = self.functions().map(|function| format!("{rule} in {function}")).collect();
         if names.is_empty() { vec![rule.clone()] } else { names }
+    }
+
+    /// Returns the function in one of these names, if it has one.
+    pub(crate) fn function_in(name: &str) -> Option<&str> {
+        name.strip_prefix("panic in ").or_else(|| name.strip_prefix("data race in "))
+    }
+
+    /// Returns what becomes of one of these names if the code of its function moves.
+    pub(crate) fn name_after(name: &str, Move { from, to }: &Move) -> Option<String> {
+        let function = ProblemId::function_in(name).filter(|function| *function == from.name)?;
+        Some(name.strip_suffix(function)?.to_owned() + &to.name)
     }
 
     /// Returns the function that has panicked, or those that lack the lock in a race.

@@ -2,7 +2,7 @@
 //!
 //! A campaign is added at its end. Until then, its folder has a note, so that the next command can add one that was killed.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -50,7 +50,8 @@ impl Memory {
             Some(_) => String::new(),
         };
         let file = RecordFile { sources: sources.clone(), variant };
-        let code = subject.code(&plan.selection.tests);
+        let mut code = subject.code(&plan.selection.tests);
+        code.tests = digests_of_tests(manifest);
         let read =
             file.read(&code).inspect_err(|error| output::warning(&format!("earlier problems are unknown: {error}")));
         let file = (is_stored && read.is_ok()).then_some(file);
@@ -102,9 +103,13 @@ impl Memory {
             if note.is_some() {
                 self.pending.push(campaign.folder.clone());
             }
-            let code: Code = note.unwrap_or_else(|| {
+            let mut code: Code = note.unwrap_or_else(|| {
                 if has_same_code(campaign, subject, manifest) { self.code.clone() } else { Code::default() }
             });
+            // Another release can give the same test another digest.
+            if campaign.manifest.is_of_same_release(manifest) {
+                code.tests = digests_of_tests(&campaign.manifest);
+            }
             if let Err(error) = self.add_stored(campaign, &code, is_newest) {
                 output::warning(&format!("the problems of {} are unknown: {error}", campaign.folder.display()));
             }
@@ -212,6 +217,10 @@ impl Memory {
         let own = self.record.problems.iter().filter(|entry| entry.is_in(&self.code));
         own.flat_map(|entry| entry.symptoms.iter().cloned()).collect()
     }
+}
+
+fn digests_of_tests(manifest: &Manifest) -> BTreeMap<String, String> {
+    manifest.tests.iter().map(|test| (test.info.path(), test.digest.clone())).collect()
 }
 
 /// Returns whether a campaign without a note has tested the code as it is now.

@@ -197,8 +197,9 @@ impl Revisit {
 
     /// After the first problem is still there, those without an edit get so few runs that only an answer is worth a line.
     pub(crate) fn is_worth_telling(&self, changed: &Changed) -> bool {
+        let needs_no_runs = changed.change == Some(Change::TestChanged);
         let has_had_runs = changed.is_edited || !self.ends_check || self.how.only_confirms;
-        changed.change.is_some_and(|change| has_had_runs || !change.is_undecided())
+        changed.change.is_some_and(|change| has_had_runs || needs_no_runs || !change.is_undecided())
     }
 }
 
@@ -207,7 +208,7 @@ impl Visit {
         let (entry, code) = (tracker.entry(problem), tracker.code());
         let work_of = |test: usize| usual_work(&plan.selection.tests[test].test);
         let mut selected: Vec<(usize, usize)> = Vec::new();
-        for (place, sighting) in entry.sightings.iter().enumerate() {
+        for (place, sighting) in entry.sightings.iter().enumerate().filter(|(_, one)| !one.has_changed_test(code)) {
             selected.extend(plan.selection.place_of(&sighting.test).map(|test| (place, test)));
         }
         selected.order_by_key(|&(place, test)| entry.needed(entry.sightings[place].rate, code) * work_of(test));
