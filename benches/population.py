@@ -6,9 +6,12 @@ It compares the verdicts, the findings, the first line of the report and the dis
 examples:
   population.py SOLUTIONS OLD NEW --reports reports
   population.py SOLUTIONS NEW NEW --rewrites 5
+  population.py REPOSITORIES NEW NEW --history 6 -n 8 --timeout 600 --reports reports
 
 With --rewrites, NEW gets each solution in other styles, from tests/cases/styles.go. Other code takes other times, and so gives other runs. A finding
 or a verdict then only counts as different if further runs do not show it on the other side, and first lines are not compared.
+
+With --history, each subfolder is a Git repository. NEW runs `gate` on its last commits, and OLD finds out with more runs what each has changed.
 """
 
 import argparse
@@ -24,6 +27,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from compare import program_path
+from history import sum_up, walk
 
 TESTS = "re-election,fail-agree,persist1,snapshot-install"
 VERDICTS = {True: "passes", False: "fails", None: "has no verdict"}
@@ -121,6 +125,7 @@ def main() -> None:
     parser.add_argument("--tests", default=TESTS, help="separated by commas (default: %(default)s)")
     parser.add_argument("-n", type=int, default=1, help="runs of each test")
     parser.add_argument("--rewrites", type=int, default=0, help="number of styles of each solution")
+    parser.add_argument("--history", type=int, default=0, help="number of commits of each repository")
     parser.add_argument("--reports", type=Path, help="a new folder for the reports")
     parser.add_argument("--timeout", type=int, default=120, help="seconds for each command")
     parser.add_argument("-j", type=int, default=os.cpu_count(), help="solutions at the same time")
@@ -132,6 +137,11 @@ def main() -> None:
         if args.reports.exists():
             parser.error(f"--reports {args.reports} exists; name a new folder")
         args.reports.mkdir(parents=True)
+
+    if args.history:
+        with ThreadPoolExecutor(args.j) as pool:
+            steps = [step for walked in pool.map(lambda solution: walk(solution, args), solutions) for step in walked]
+        sys.exit(not sum_up(steps))
 
     results = []
     with ThreadPoolExecutor(args.j) as pool:

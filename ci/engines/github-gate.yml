@@ -1,11 +1,11 @@
-# Fails a push that adds a problem to a solution in Go, or makes a figure worse. Its pull request shows the same result.
+# Fails a push that breaks something in a solution in Go, or makes a figure worse. Its pull request shows the same result.
 #
 # Copy this file to .github/workflows, and set the values under `env`.
 #
-# A branch is compared with the commit at which it has left the default branch. That branch itself is compared with its
-# last push. On your machine, this does the same:
+# Each push is compared with the last commit before it that has passed. So the gate fails until you repair a regression. To
+# accept one instead, choose this workflow in the tab Actions, and press "Run workflow".
 #
-#     raftlab test 3A 3B 3C 3D --with-x-tests --against main
+# On your machine, `raftlab gate` checks your last change.
 #
 # For Rust, `raftlab new` writes a workflow: labs/skeleton/.github/workflows/gate.yml.
 name: gate
@@ -13,15 +13,17 @@ name: gate
 on:
   push:
     branches: ["**"]
+  workflow_dispatch:
 
 permissions:
+  actions: read
   contents: read
 
 env:
   # The folder of the solution or the adapter.
   FOLDER: .
-  # Until the 2023 edition, Raft is 2A to 2D.
-  PARTS: 3A 3B 3C 3D
+  # Empty for all parts that you have started, or names such as "3A 3B".
+  PARTS: ""
   # The repository and the commit of raftlab, and any version of Go that it supports.
   RAFTLAB: https://github.com/OWNER/raftlab
   RAFTLAB_COMMIT: COMMIT
@@ -35,6 +37,22 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
+      - name: Find the last commit that has passed
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          list=(run list --workflow "$GITHUB_WORKFLOW" --limit 1000 --json headSha --jq '.[].headSha')
+          gh "${list[@]}" --status success >"$RUNNER_TEMP/passed"
+          git rev-list --first-parent HEAD >"$RUNNER_TEMP/history"
+          if [ "$GITHUB_EVENT_NAME" = workflow_dispatch ]; then
+            base=HEAD
+          elif ! base=$(grep -m 1 -Fxf "$RUNNER_TEMP/passed" "$RUNNER_TEMP/history"); then
+            # Until a push passes, all are compared with the commit before the first one.
+            gh "${list[@]}" >"$RUNNER_TEMP/tested"
+            first=$(grep -Fxf "$RUNNER_TEMP/tested" "$RUNNER_TEMP/history" | tail -n 1)
+            base=$(git rev-parse -q --verify "${first:-HEAD}~" || echo "${first:-HEAD}")
+          fi
+          echo "BASE=$(git rev-parse --short "$base")" >>"$GITHUB_ENV"
       - run: rustup toolchain install stable --profile minimal
       - uses: actions/setup-go@v7
         id: go
@@ -60,7 +78,7 @@ jobs:
         with:
           key: raftlab-go-${{ runner.os }}-${{ env.RAFTLAB_COMMIT }}-${{ steps.go.outputs.go-version }}
           path: ~/.cache/go-build
-      # The pushes to a branch are compared with the same commit, whose results are in raftlab's cache.
+      # Several pushes can be compared with the same commit, whose results are in raftlab's cache.
       - uses: actions/cache@v5
         with:
           key: raftlab-results-${{ github.sha }}
@@ -70,19 +88,10 @@ jobs:
         id: gate
         env:
           RAFTLAB_CACHE_LIMIT: 200MiB
-          BRANCH: ${{ github.event.repository.default_branch }}
-          BEFORE: ${{ github.event.before }}
         run: |
           cd "$FOLDER"
-          if [ "$GITHUB_REF_NAME" != "$BRANCH" ]; then
-            base=$(git merge-base "origin/$BRANCH" HEAD)
-          else
-            # After the first push, or a forced one, the clone lacks the commit before it.
-            base=$(git rev-parse -q --verify "$BEFORE^{commit}" || git rev-parse -q --verify HEAD~ || git rev-parse HEAD)
-          fi
           read -ra parts <<<"$PARTS"
-          ~/raftlab/bin/raftlab test "${parts[@]}" --with-x-tests --against "$(git rev-parse --short "$base")" \
-            --traces failed --out "$RUNNER_TEMP/campaign" --github || code=$?
+          ~/raftlab/bin/raftlab gate "${parts[@]}" --against "$BASE" --traces failed --out "$RUNNER_TEMP/campaign" --github || code=$?
           if [ -f "$RUNNER_TEMP/campaign/campaign.json" ]; then
             echo "has_built=true" >>"$GITHUB_OUTPUT"
           fi

@@ -1,23 +1,29 @@
-//! Ends `raftlab check` with its last screen.
+//! Ends `raftlab check` or a gate with its last screen.
 
-use crate::report::{Answer, Outline, Page, count, terminal_width};
+use crate::report::{Answer, GateChanges, Outline, Page, count, terminal_width};
 use crate::verdict::Verdict;
+use crate::workflow::campaign::plan::Screen;
 use crate::workflow::campaign::steps::{Campaign, Finished};
 use crate::workflow::output;
 
 pub(super) fn show(
     campaign: &Campaign,
-    outline: &Outline,
+    gate: Option<GateChanges<'_>>,
     Finished { summary, failed_build, .. }: &Finished,
     verdict: &Verdict<'_>,
     has_only_gone_back: bool,
 ) {
     let plan = &campaign.plan;
+    let outline = match &plan.output.screen {
+        Screen::Summary => return,
+        Screen::Answer(outline) => outline,
+        Screen::Gate => &Outline::default(),
+    };
     // Ctrl-C during the experiment leaves the campaign complete.
     let is_interrupted = campaign.is_interrupted();
     let mut notes = Vec::from_iter(plan.edited_tester(summary));
     notes.extend(plan.subject.reference_note().map(str::to_owned));
-    if failed_build.is_none() && !has_only_gone_back {
+    if plan.output.has_answer() && failed_build.is_none() && !has_only_gone_back {
         notes.extend(super::experiment::run(campaign, summary).into_iter().next());
     }
     if let remarks @ [_, ..] = summary.locations.vet() {
@@ -33,6 +39,7 @@ pub(super) fn show(
     let answer = Answer {
         page: Page::new(terminal_width(), &plan.subject.listing()),
         outline,
+        gate,
         summary,
         verdict,
         early_end: has_only_gone_back.then_some(early_end),
@@ -44,4 +51,8 @@ pub(super) fn show(
         replay: &plan.output.replay,
     };
     output::say(&format!("\n{}", answer.text()));
+    // Scripts read the verdict of the comparison from the last line.
+    if let Some(gate) = gate {
+        output::say(&format!("{} · tested {}", gate.verdict(), plan.subject.full_name()));
+    }
 }

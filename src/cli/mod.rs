@@ -11,7 +11,7 @@
 //! | `until_new` | The beginning and the end of `--until-new` |
 //! | `single_run`, `last_problem` | The run that `raftlab replay`, `shrink` and `view` repeat |
 //! | `questions` | `raftlab replay --writes`, `--code` and `--line` |
-//! | `answer`, `experiment` | The end of `raftlab check` |
+//! | `answer`, `experiment` | The end of `raftlab check` and of a gate |
 //! | `view` | Options for viewing traces as text |
 //! | `diagram`, `drawings` | `raftlab view`, and the diagrams beside a report |
 //! | `trace_files` | Stored traces and their names |
@@ -34,6 +34,7 @@ mod experiment;
 mod explain;
 mod failed;
 mod forward;
+mod gate;
 #[cfg(all(unix, feature = "grade"))]
 mod grade;
 mod grep;
@@ -146,6 +147,7 @@ fn dispatch(args: Args, arguments: &[OsString], own: Own<'_>, bugs: Option<Bugs>
     }
     match command {
         Command::New(args) => new::run(&args),
+        Command::Gate(args) => gate::run(*args, own),
         Command::Check(args) => check::run(*args, own),
         Command::Test(args) if old_program::is_old_program() => old_program::serve(resolve::resolve(*args, own)?),
         Command::Test(args) => test::run(crate::cli::resolve::resolve(*args, own)?),

@@ -11,6 +11,7 @@ use regex::Regex;
 use super::args::{TestArgs, Traces};
 use super::failed::Last;
 use crate::base::Seed;
+use crate::cluster::LabKind;
 use crate::lab::Test;
 use crate::report::{Outline, ReplayCommand, count, quoted};
 use crate::runner::StoreError;
@@ -33,6 +34,12 @@ const ITERATIONS: u64 = 100;
 const GATE_EVENTS: u64 = 6_000;
 const GATE_ITERATIONS: u64 = 5;
 
+/// `raftlab gate` runs the course's tests of Raft at least this often. One run would often miss a test that mostly fails.
+const GATE_COURSE_ITERATIONS: u64 = 3;
+
+/// Runs in Rust are so cheap that `raftlab gate` plays this multiple of them.
+const GATE_RUST_FACTOR: u64 = 4;
+
 /// Turns arguments into a plan. `own` is the implementation that this program was built with.
 pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> {
     check_stdout(&args)?;
@@ -54,7 +61,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         output::warning(&format!("this tests the reference. To test the crate in {folder}, first run `cd {folder}`"));
     }
     let added = added_tests(&args, &subject)?;
-    let (tests, screen) = select(&args, &added, &subject)?;
+    let Selected { tests, not_started, screen } = select(&args, &added, &subject)?;
     check_outputs(&args, &tests)?;
     let slice = match args.partition {
         None => Slice::WHOLE,
@@ -96,7 +103,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     let rules = Rules::from(args.rules);
     let options = [args.subject.options(), args.lab.options(), args.rules.options()].concat();
     let folder = args.out.clone().unwrap_or_else(|| new_folder(&tests));
-    let tests: Vec<Planned> = tests.into_iter().map(|test| planned(test, &args)).collect();
+    let tests: Vec<Planned> = tests.into_iter().map(|test| planned(test, &args, &subject)).collect();
     let (first, mut note) = match &last {
         None => (vec![], None),
         Some(None) => (vec![], Some(format!("there is no campaign in {RUNS} yet"))),
@@ -165,7 +172,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         replay: ReplayCommand::of_this_program(&options),
     };
     let labs = subject.labs(&args.lab);
-    let selection = Selection { labs, rules, tests, added, arguments, solution_options, options };
+    let selection = Selection { labs, rules, tests, not_started, added, arguments, solution_options, options };
     Ok(Plan { subject, selection, schedule, storage, output, cache: None })
 }
 
@@ -178,7 +185,7 @@ fn mode(args: &TestArgs) -> Mode {
     }
     // A baseline has the course's verdict of each run.
     let has_baseline = args.gate.baseline.is_some() || args.gate.save_baseline.is_some();
-    let is_search = args.until_failure || args.until_new || args.gate.against.is_some();
+    let is_search = args.until_failure || args.until_new || args.gate.has_commit();
     if args.is_check {
         Mode::Check
     } else if is_search && !has_baseline {
@@ -191,9 +198,12 @@ fn mode(args: &TestArgs) -> Mode {
 fn caching(args: &TestArgs) -> Caching {
     // Coverage and the check of determinism need the runs themselves, and nobody asks for a random seed again.
     let needs_runs = args.coverage.is_some() || args.check_determinism;
-    if !args.is_check || needs_runs || matches!(args.seed, Some(SeedChoice::Random)) {
+    // The next gate needs these results for its old code.
+    let is_gate = args.gate.has_commit();
+    let has_use = args.is_check || is_gate;
+    if !has_use || needs_runs || matches!(args.seed, Some(SeedChoice::Random)) {
         Caching::Off
-    } else if args.no_cache {
+    } else if args.no_cache || is_gate {
         Caching::Replaces
     } else {
         Caching::Reuses
@@ -240,27 +250,41 @@ fn iterations(args: &TestArgs) -> Option<u64> {
 }
 
 /// A gate runs two programs for each push, so by default only its short tests get several runs.
-fn planned(test: Arc<Test>, args: &TestArgs) -> Planned {
-    let iterations = if args.gate.against.is_some() && args.iterations.is_none() {
-        Some((GATE_EVENTS / test.prospect().events.max(1)).clamp(1, GATE_ITERATIONS))
-    } else {
-        iterations(args)
-    };
-    Planned { test, iterations }
+fn planned(test: Arc<Test>, args: &TestArgs, subject: &Subject) -> Planned {
+    if !args.gate.has_commit() || args.iterations.is_some() {
+        return Planned { test, iterations: iterations(args) };
+    }
+    let mut runs = (GATE_EVENTS / test.prospect().events.max(1)).clamp(1, GATE_ITERATIONS);
+    if args.gate.chooses_commit && test.info.is_of_course() && test.lab() == LabKind::Raft {
+        runs = runs.max(GATE_COURSE_ITERATIONS);
+    }
+    if args.gate.chooses_commit && !subject.is_in_go() {
+        runs *= GATE_RUST_FACTOR;
+    }
+    Planned { test, iterations: Some(runs) }
 }
 
 /// Returns the paths of the X tests that come with the named parts.
 fn added_tests(args: &TestArgs, subject: &Subject) -> Result<Vec<String>, Failed> {
-    if !args.is_check && !args.with_x_tests {
+    if !args.is_check && !args.gate.chooses_commit && !args.with_x_tests {
         return Ok(vec![]);
     }
     let tests = subject.x_tests(&args.lab, &args.names)?;
     Ok(tests.iter().filter(|test| args.with_x_tests || test.prospect().suits_check()).map(|test| test.path()).collect())
 }
 
-fn select(args: &TestArgs, added: &[String], subject: &Subject) -> Result<(Vec<Arc<Test>>, Screen), Failed> {
+struct Selected {
+    tests: Vec<Arc<Test>>,
+    not_started: Vec<Arc<Test>>,
+    screen: Screen,
+}
+
+fn select(args: &TestArgs, added: &[String], subject: &Subject) -> Result<Selected, Failed> {
     let filter = args.filter.as_deref().map(pattern).transpose()?;
     let mut tests = subject.select(&args.lab, &[&args.names, added].concat(), filter.as_ref())?;
+    if args.gate.chooses_parts && !args.with_x_tests {
+        tests.retain(|test| !test.info.is_x_test() || test.prospect().suits_check());
+    }
     let all = tests.clone();
     // Lab 2 comes before Raft.
     let is_playable = |test: &Test| subject.has_service_of(test) && !subject.has_not_started(test);
@@ -279,14 +303,16 @@ fn select(args: &TestArgs, added: &[String], subject: &Subject) -> Result<(Vec<A
         let filter = args.filter.as_deref().unwrap_or_default();
         return Err(Failed::nothing(format!("no test matches `{filter}`; `raftlab list` shows all tests")));
     }
+    let not_started = all.iter().filter(|test| !subject.has_code_for(test)).cloned().collect();
     if !args.is_check {
-        return Ok((tests, Screen::Summary));
+        let screen = if args.gate.allows_known() { Screen::Gate } else { Screen::Summary };
+        return Ok(Selected { tests, not_started, screen });
     }
     let mut outline = Outline { titles: subject.part_titles(&args.lab)?, ..Outline::default() };
     for test in all.iter().filter(|test| test.info.is_of_course() && subject.has_not_started(test)) {
         *outline.not_started.entry(test.info.part.clone()).or_default() += 1;
     }
-    Ok((tests, Screen::Answer(outline)))
+    Ok(Selected { tests, not_started, screen: Screen::Answer(outline) })
 }
 
 /// Names the parts that are left out because the student has not started them. Lab 2 and part 4C have two packages.
@@ -334,16 +360,18 @@ pub(super) fn pattern(text: &str) -> Result<Regex, Failed> {
 
 fn title(tests: &[Arc<Test>], args: &TestArgs, name: &str, (seed, slice): (Seed, Slice), jobs: usize) -> String {
     let tests = match tests {
+        _ if args.gate.chooses_parts => "the started parts".to_owned(),
         [one] => one.path(),
         many => format!("{}: {} tests", parts(many).join(" "), many.len()),
     };
     // A random seed is needed to repeat the campaign.
-    if args.is_check && !args.output.verbose && args.seed.is_none() {
+    let has_last_screen = args.is_check || args.gate.chooses_commit;
+    if has_last_screen && !args.output.verbose && args.seed.is_none() {
         return format!("{tests} of {name}");
     }
     let slice = if slice == Slice::WHOLE { String::new() } else { format!(", {slice}") };
     let often = match iterations(args) {
-        _ if args.is_check => String::new(),
+        _ if has_last_screen => String::new(),
         _ if args.gate.against.is_some() && args.iterations.is_none() => {
             format!(" x 1 to {GATE_ITERATIONS} iterations")
         }

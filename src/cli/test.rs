@@ -12,8 +12,8 @@ use crate::gate::Comparison;
 use crate::lab::Test;
 use crate::memory::{Changes, Tracker};
 use crate::report::internal::{
-    Account, Human, Json, Page, Prints, comparison_text, count, first_text, fixes_text, quoted, settled_line,
-    terminal_width, vet_text, wrap,
+    Account, GateChanges, Human, Json, Page, Prints, comparison_text, count, first_text, fixes_text, quoted,
+    remarks_text, settled_line, terminal_width, vet_text, wrap,
 };
 use crate::runner::internal::{
     Diagnosis, Effort, Explanation, Listener, Locations, Opening, RunResult, Summary, Symptom, Work, explain, play,
@@ -21,6 +21,7 @@ use crate::runner::internal::{
 };
 use crate::verdict::{Context, Status, Verdict};
 use crate::workflow::campaign::estimate;
+use crate::workflow::campaign::gate::Gate;
 use crate::workflow::campaign::locate::{EarlyLines, diagnose};
 use crate::workflow::campaign::memory::Memory;
 use crate::workflow::campaign::plan::{Plan, Screen};
@@ -52,6 +53,9 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     let mut finished = campaign.run(progress, reporter.human.bar(), &mut reporter)?;
     reporter.keep_interrupted(&mut finished.summary);
     reporter.store(|results| results.set_ending(&finished.summary));
+    // The gate decides which runs show the problems, so it comes before the search for their lines.
+    let mut gate = reporter.results.take_gate();
+    let comparison = gate.as_mut().and_then(|gate| reporter.compare(gate, &mut finished.summary));
     campaign.locate(&mut finished.summary, reporter.early.take().unwrap_or_default().found);
     reporter.store(|results| results.add_locations(&finished.summary));
     let changes = reporter.remember(&mut memory, &finished.summary);
@@ -60,7 +64,9 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     plan.subject.warn_of_untraced_prints();
     reporter.show_findings(&mut finished);
     let Finished { manifest, summary, failed_build, .. } = &finished;
-    let comparison = reporter.compare(summary, &memory);
+    if let Some(gate) = &gate {
+        reporter.unless_failed(gate.save(plan, summary, memory.known_findings()));
+    }
     let comparison = comparison.as_ref();
     let context = Context {
         comparison,
@@ -86,10 +92,10 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     let account = Account { manifest, summary, replay: &plan.output.replay, comparison, verdict };
     reporter.conclude(&account);
     // A quiet report has to end with its summary.
-    if let Screen::Answer(outline) = &plan.output.screen
-        && !plan.output.quiet
-    {
-        super::answer::show(&campaign, outline, &finished, &account.verdict, reporter.has_only_gone_back());
+    if !plan.output.quiet {
+        let has_same_code = gate.is_some_and(|gate| gate.has_same_code);
+        let changes = comparison.map(|comparison| GateChanges { comparison, has_same_code });
+        super::answer::show(&campaign, changes, &finished, &account.verdict, reporter.has_only_gone_back());
     }
     match failed_build {
         Some(failed) => Err(failed.clone()),
@@ -158,7 +164,7 @@ struct Reporter<'a> {
     revisit: Option<Revisit>,
     /// Number of runs that an earlier command has stored.
     before: u64,
-    /// Whether all problems and the statistics are shown. `check` has its last screen instead.
+    /// Whether all problems and the statistics are shown. `check` and a gate have their last screen instead.
     shows_details: bool,
     /// None if lines are only searched at the end.
     early: Option<EarlyLines>,
@@ -201,12 +207,13 @@ impl<'a> Reporter<'a> {
         }
         let json = plan.output.json.then(|| Json::new(output::reserved_stdout(), plan.output.replay.clone()));
         let explains_early = plan.is_followed()
+            && !plan.output.gate.allows_known()
             && !plan.schedule.until_new
             && !plan.output.quiet
             && !plan.output.verbose
             && !plan.schedule.verdict_only;
         let explains_failed_test = explains_early && has_answer;
-        let shows_details = !has_answer || plan.output.verbose || plan.output.quiet;
+        let shows_details = matches!(plan.output.screen, Screen::Summary) || plan.output.verbose || plan.output.quiet;
         Reporter {
             campaign,
             results,
@@ -325,7 +332,7 @@ impl<'a> Reporter<'a> {
         let plan = &self.campaign.plan;
         self.lost_something |= !report::write(&plan.output.reports, account);
         if let Some(comparison) = account.comparison {
-            self.show_comparison(comparison, &account.verdict);
+            self.show_comparison(comparison);
         } else if self.shows_details && (!plan.output.quiet || plan.output.shrinks) {
             self.human.line(&format!("tested {}", plan.subject.full_name()));
         }
@@ -344,18 +351,18 @@ impl<'a> Reporter<'a> {
         }
     }
 
-    fn show_comparison(&mut self, comparison: &Comparison, verdict: &Verdict<'_>) {
+    fn show_comparison(&mut self, comparison: &Comparison) {
         let plan = &self.campaign.plan;
         if let Some(json) = &mut self.json {
             json.comparison(comparison);
         }
+        if !self.shows_details {
+            remarks_text(comparison).iter().for_each(|remark| self.human.begin(remark));
+            return;
+        }
         self.human.begin("");
-        if verdict.allows_errors {
-            self.human.begin(&match &plan.output.gate.against {
-                Some(revision) => format!("{revision} has these problems, too, so they pass"),
-                None => "the baseline has these problems, too, so --allow-known lets them pass".to_owned(),
-            });
-        } else if !comparison.failures.shared.is_empty() && !comparison.has_more_problems() {
+        let has_only_known = !comparison.failures.shared.is_empty() && !comparison.has_more_problems();
+        if has_only_known && !plan.output.gate.allows_known() {
             self.human
                 .begin("the baseline has failures, too; with --allow-known, only new or more frequent problems fail");
         }
@@ -400,15 +407,18 @@ impl<'a> Reporter<'a> {
         }
     }
 
-    /// An error does not change the verdict on the submission.
-    fn compare(&mut self, summary: &Summary, memory: &Memory) -> Option<Comparison> {
+    fn compare(&mut self, gate: &mut Gate, summary: &mut Summary) -> Option<Comparison> {
         let Campaign { plan, interrupted, .. } = self.campaign;
-        let gate = self.results.take_gate()?;
-        gate.close(plan, memory.known_findings(), summary.is_incomplete(), interrupted).unwrap_or_else(|failed| {
-            output::error(&failed.message);
-            self.lost_something = true;
-            None
-        })
+        self.human.bar().finish_and_clear();
+        let comparison = self.unless_failed(gate.compare(plan, summary, interrupted))?;
+        self.store(|results| results.set_regressions(summary));
+        comparison
+    }
+
+    /// Reports an error of the gate. That does not change the verdict on the submission.
+    fn unless_failed<T>(&mut self, result: Result<T, Failed>) -> Option<T> {
+        self.lost_something |= result.is_err();
+        result.inspect_err(|failed| output::error(&failed.message)).ok()
     }
 
     fn add_coverage(&mut self, file: &Path, profile: &str, text: &str) {

@@ -81,6 +81,11 @@ impl<'a> Problem<'a> {
         self.symptoms.iter().map(|(symptom, _)| *symptom).chain(self.consequences.iter().copied())
     }
 
+    /// Returns whether it has failed a gate.
+    pub(crate) fn is_regression(&self) -> bool {
+        self.all_symptoms().any(|symptom| symptom.regression.is_some())
+    }
+
     /// Returns whether it is missing code, and no mistake.
     pub(crate) fn is_unwritten(&self) -> bool {
         self.unwritten.is_some() || self.lead().finding.rule == NOT_WRITTEN
@@ -122,7 +127,7 @@ impl Summary {
         let mut origins = self.origins();
         // A rule says more about a mistake than the check that fails because of it.
         origins.order_by_key(|problem| (properties(&problem.lead().finding.rule).is_none(), problem.lead().rank));
-        origins.order_by_key(|problem| problem.lead().rank == Rank::Warning);
+        origins.order_by_key(|problem| (!problem.is_regression(), problem.lead().rank == Rank::Warning));
         let mut problems: Vec<Problem<'_>> = Vec::new();
         for origin in origins {
             problems.push(origin);
@@ -226,6 +231,7 @@ impl Summary {
                 Reverse(problem.runs().values().sum::<u64>()),
             )
         });
+        problems.order_by_key(|problem| !problem.is_regression());
     }
 
     /// Returns whether a student who skips the optional challenges can ignore a problem.
@@ -242,7 +248,9 @@ impl Summary {
     }
 
     fn always_follows(&self, symptom: &Symptom) -> bool {
-        let known = symptom.parents.iter().filter(|(parent, _)| self.symptoms.0.contains_key(parent));
+        // A regression must not disappear behind an old problem.
+        let can_explain = |parent: &Symptom| symptom.regression.is_none() || parent.regression.is_some();
+        let known = symptom.parents.iter().filter(|(parent, _)| self.symptoms.0.get(parent).is_some_and(can_explain));
         known.map(|(_, runs)| runs).sum::<u64>() >= symptom.count()
     }
 }

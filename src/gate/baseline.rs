@@ -15,9 +15,11 @@ use serde_json::json;
 use super::details::{Detail, Details};
 use super::kept::{Digests, Kept};
 use super::program::Program;
-use crate::lab::utf8;
+use crate::lab::{TestInfo, utf8};
 use crate::oracle::WRONG_STEP;
-use crate::runner::internal::{Ending, Histogram, Manifest, RunResult, StoreError, StoredCampaign, write_whole};
+use crate::runner::internal::{
+    Ending, Histogram, Manifest, ProblemId, RunResult, StoreError, StoredCampaign, write_whole,
+};
 use crate::trace::Digest;
 
 /// The columns of a run's line, in order. Format 1 lacks the last one, because it had no warnings.
@@ -125,9 +127,25 @@ pub(crate) struct Detailed {
     /// For each test, in the manifest's order. None if they were not stored.
     pub(crate) details: Option<Vec<Details>>,
     pub(crate) program: Program,
+    /// The runs that the gate has played after the campaign, by the path of their test.
+    pub(super) further: BTreeMap<String, Vec<(Played, Detail)>>,
 }
 
 impl Detailed {
+    fn new(baseline: Baseline, details: Option<Vec<Details>>) -> Detailed {
+        Detailed { baseline, details, program: Program::default(), further: BTreeMap::new() }
+    }
+
+    pub(crate) fn add_further_run(&mut self, result: &RunResult) {
+        self.further.entry(result.test.path()).or_default().push((Played::of(result), Detail::of(result)));
+    }
+
+    /// Returns the functions after which its problems are named.
+    pub(crate) fn named_functions(&self) -> impl Iterator<Item = &str> {
+        let of_runs = self.details.iter().flatten().flat_map(BTreeMap::values).flat_map(|run| &run.identities);
+        of_runs.chain(&self.program.known_problems).filter_map(|name| ProblemId::function_in(name))
+    }
+
     pub(super) fn detail(&self, test: usize, iteration: u64) -> &Detail {
         self.details.as_ref().and_then(|details| details[test].get(&iteration)).unwrap_or(Detail::NONE)
     }
@@ -164,7 +182,7 @@ impl Detailed {
     /// Reverses [`Detailed::released`].
     pub(crate) fn of_released(baseline: &Baseline) -> Detailed {
         let details = baseline.tests.iter().map(|test| test.reelections.kept?.of_runs(&test.digests())).collect();
-        Detailed { baseline: baseline.clone(), details, program: Program::default() }
+        Detailed::new(baseline.clone(), details)
     }
 
     pub(crate) fn open(path: &Path) -> Result<Detailed, BaselineError> {
@@ -356,7 +374,8 @@ fn parse(text: &[u8]) -> Result<Detailed, String> {
     });
     let baseline = Baseline { tests: tests.collect(), manifest: file.campaign };
     // Only complete campaigns are saved.
-    Ok(Detailed { baseline: if is_whole { baseline.ended() } else { baseline }, details, program: file.program })
+    let baseline = if is_whole { baseline.ended() } else { baseline };
+    Ok(Detailed { program: file.program, ..Detailed::new(baseline, details) })
 }
 
 impl From<Played> for Line {
@@ -423,7 +442,7 @@ pub struct Collector {
     tests: Vec<Collected>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct Collected {
     runs: BTreeMap<u64, Played>,
     cpu_us: u64,
@@ -443,10 +462,19 @@ impl Collector {
         &self.manifest
     }
 
+    fn place_of(&self, test: &TestInfo) -> Option<usize> {
+        self.manifest.tests.iter().position(|planned| *planned.info == *test)
+    }
+
+    /// Takes the runs of a test from a campaign that has had the same code for it.
+    pub(crate) fn copy_runs(&mut self, test: &TestInfo, other: &Collector) {
+        let (own, theirs) = self.place_of(test).zip(other.place_of(test)).expect("both campaigns have the test");
+        self.tests[own] = other.tests[theirs].clone();
+    }
+
     /// Adds a run. Ignores a run that was added before.
     pub(crate) fn add_run(&mut self, result: &RunResult) {
-        let place = self.manifest.tests.iter().position(|test| test.info == result.test);
-        let Some(place) = place else { return };
+        let Some(place) = self.place_of(&result.test) else { return };
         // A check has repeated this run from another campaign, so no baseline has a partner for it.
         if result.iteration == 0 {
             let planned = &mut self.manifest.tests[place].iterations;
@@ -458,7 +486,7 @@ impl Collector {
             return;
         }
         test.runs.insert(result.iteration, Played::of(result));
-        let detail = Detail::of(&result.run);
+        let detail = Detail::of(result);
         if detail != *Detail::NONE {
             test.details.insert(result.iteration, detail);
         }
@@ -480,10 +508,6 @@ impl Collector {
             let cpu_us = test.cpu_us / (test.runs.len() as u64).max(1);
             TestRuns { runs: test.runs.clone(), cpu_us, reelections }
         });
-        Detailed {
-            baseline: Baseline { tests: tests.collect(), manifest: self.manifest.clone() },
-            details: Some(details),
-            program: Program::default(),
-        }
+        Detailed::new(Baseline { tests: tests.collect(), manifest: self.manifest.clone() }, Some(details))
     }
 }

@@ -3,13 +3,15 @@
 use std::sync::Arc;
 
 use super::baseline::{Detailed, Played};
+use super::each_test::chance_of;
 use super::figure::{Figure, Measure};
-use super::pairing::{Failures, Incomparable, Paired, bytes_agree, pair, seeds_agree};
-use super::problems::{Occurrences, occurrences};
+use super::judgement::{Judged, Judgement, Judgements, Kind};
+use super::pairing::{Failures, Incomparable, Paired, bytes_agree, is_identical, pair, seeds_agree};
+use super::problems::judge_changes;
 use super::stats::{holm, paired_t_test, sign_test, signed_rank_test, t_test};
 use super::thresholds::Thresholds;
 use super::unpaired;
-use crate::base::Seed;
+use crate::base::{OrderBy as _, Seed};
 use crate::lab::TestInfo;
 
 const CPU: Measure = Measure::Of(Figure::Cpu);
@@ -89,8 +91,7 @@ pub struct Row {
     pub(crate) measure: Measure,
     /// If this is set, the row counts the runs without this problem instead of those that pass.
     pub(crate) problem: Option<String>,
-    /// Whether that problem is the failure of a test that the baseline lacks. It fails the gate even for the same program.
-    is_of_new_test: bool,
+    pub(crate) judgement: Judgement,
     /// Whether chance alone hardly explains the change.
     pub(crate) is_significant: bool,
     /// Whether a single test looks worse, although that is not certain among so many figures.
@@ -145,15 +146,15 @@ impl Comparison {
 
     /// Returns whether runs fail more often than in the baseline, or in a new way.
     pub(crate) fn has_more_problems(&self) -> bool {
-        self.rows().any(|(_, row)| {
-            row.is_of_new_test || row.measure == Measure::Of(Figure::Passed) && row.verdict == Some(Verdict::Worse)
-        })
+        self.regressions().iter().any(|(_, row)| row.measure == Measure::Of(Figure::Passed))
     }
 
-    /// Returns the problems that are worse because the baseline lacks them: altogether, or in the test with this path.
-    pub(crate) fn new_problems(&self) -> Vec<(String, Option<String>)> {
-        let rows = self.rows().filter(|(_, row)| row.evidence.is_proof && row.verdict == Some(Verdict::Worse));
-        rows.filter_map(|(test, row)| Some((row.problem.clone()?, test.map(|test| test.test.path())))).collect()
+    /// Returns the rows that fail the gate: first those of tests, then those of problems, and then the figures.
+    pub(crate) fn regressions(&self) -> Vec<(Option<&TestComparison>, &Row)> {
+        let mut rows = Vec::from_iter(self.rows());
+        rows.retain(|(_, row)| row.verdict == Some(Verdict::Worse) || row.judgement.kind == Kind::NewTest);
+        rows.order_by_key(|(_, row)| (!row.judgement.is_failed_test(), row.problem.is_none()));
+        rows
     }
 
     fn rows_mut(&mut self) -> impl Iterator<Item = &mut Row> {
@@ -197,8 +198,7 @@ pub(crate) fn compare_measures(
     let failures = Failures::of(&paired, seed);
     let tests: Vec<TestComparison> = paired.iter().map(|paired| test(paired, measures)).collect();
     let overall = if tests.len() > 1 { overall(&paired, &tests, measures) } else { Vec::new() };
-    let names = names.map(str::to_owned);
-    let mut comparison = Comparison { names, remarks, tests, overall, failures };
+    let mut comparison = Comparison { names: names.map(str::to_owned), remarks, tests, overall, failures };
     if !seeds_agree(&baseline.manifest, &campaign.manifest) && comparison.identical() < comparison.pairs() {
         without_pairs(&mut comparison, &paired);
     }
@@ -206,7 +206,7 @@ pub(crate) fn compare_measures(
         without_bytes(&mut comparison);
     }
     if allows_known {
-        add_problems(&mut comparison, occurrences(sides, &paired));
+        add_problems(&mut comparison, judge_changes(sides, names[0], thresholds));
     }
     judge(&mut comparison, thresholds);
     if have_same_program(sides, &paired) {
@@ -216,7 +216,7 @@ pub(crate) fn compare_measures(
 }
 
 fn have_same_program([baseline, campaign]: [&Detailed; 2], paired: &[Paired<'_>]) -> bool {
-    if !campaign.program.code.is_empty() && campaign.program.code.is_subset(&baseline.program.code) {
+    if baseline.program.has_code_of(&campaign.program) {
         return true;
     }
     // A program can also depend on files and variables, which only its runs show.
@@ -241,7 +241,8 @@ fn withdraw_verdicts(comparison: &mut Comparison) {
         let remark = "both sides have the same program, so what only one of them shows is no change";
         comparison.remarks.push(remark.to_owned());
     }
-    let failed = comparison.overall.iter().filter(|row| row.is_of_new_test).flat_map(|row| &row.problem);
+    let failed = comparison.overall.iter().filter(|row| row.judgement.kind == Kind::NewTest);
+    let failed = failed.flat_map(|row| &row.problem);
     comparison.remarks.extend(failed.map(|problem| format!("the baseline does not allow {problem}")));
 }
 
@@ -255,23 +256,38 @@ fn without_bytes(comparison: &mut Comparison) {
 }
 
 /// Adds a row for each problem, and leaves the proofs to these rows.
-fn add_problems(comparison: &mut Comparison, problems: Vec<Occurrences>) {
-    // Any edit can move a known problem to other runs, also to those of a test that had none.
+fn add_problems(comparison: &mut Comparison, judgements: Judgements) {
     for row in comparison.rows_mut() {
+        // Any edit can move a known problem to other runs, also to those of a test that had none.
         row.evidence.is_proof = false;
+        // Without persistence, some runs have only passed by luck. The rows of the problems leave these out.
+        let is_sum_of_errors = row.measure == Measure::Of(Figure::Passed) && judgements.lacks_persistence;
+        let is_sum_of_warnings = row.measure == Measure::Of(Figure::Clean) && judgements.excuses_warnings;
+        let is_cost_of_new_part = !row.measure.is_share() && judgements.delivers_part;
+        if is_sum_of_errors || is_sum_of_warnings || is_cost_of_new_part {
+            row.judgement.kind = Kind::Excused;
+        }
     }
     let is_paired = comparison.is_paired();
-    for Occurrences { problem, test, is_free, is_new, is_of_new_test } in problems {
-        let mut row = Row { problem: Some(problem), is_of_new_test, is_paired, ..share(Figure::Passed, &is_free) };
-        row.evidence.is_proof = is_new;
+    for Judged { problem, test, judgement, is_free } in judgements.all {
+        let mut row = if is_free.is_empty() { decided(&judgement) } else { share(Figure::Passed, &is_free) };
+        row.evidence.is_proof = false;
         if !is_paired {
             (row.evidence.worse, row.evidence.better) = unpaired::chances_of_share(&is_free);
         }
-        match test {
-            Some(place) => comparison.tests[place].rows.push(row),
-            None => comparison.overall.push(row),
-        }
+        let own = test.and_then(|test| comparison.tests.iter_mut().find(|own| own.test.path() == test.path()));
+        let rows = own.map_or(&mut comparison.overall, |own| &mut own.rows);
+        rows.push(Row { problem: Some(problem), judgement, is_paired, ..row });
     }
+    comparison.remarks.extend(judgements.remarks);
+}
+
+/// Returns the row of a judgement that needs no further statistical test.
+fn decided(judgement: &Judgement) -> Row {
+    let [old, new] = judgement.counts;
+    let chance = chance_of([old, new]).min(chance_of([new, old]));
+    let means = (1.0 - old.share(), 1.0 - new.share());
+    Row { chance: Some(chance), ..Row::new(Measure::Of(Figure::Passed), Some(means), Evidence::NONE) }
 }
 
 /// Replaces the evidence of all rows by that of tests for independent runs.
@@ -285,11 +301,6 @@ fn without_pairs(comparison: &mut Comparison, paired: &[Paired<'_>]) {
             row.is_paired = false;
         }
     }
-}
-
-fn is_identical((one, other): &(&Played, &Played)) -> bool {
-    let fate = |run: &Played| (run.digest, run.failure.is_some(), run.warnings);
-    fate(one) == fate(other)
 }
 
 fn test(paired: &Paired<'_>, measures: &[Measure]) -> TestComparison {
@@ -412,13 +423,32 @@ impl Row {
             chance: None,
             verdict: None,
             problem: None,
-            is_of_new_test: false,
+            judgement: Judgement::default(),
             is_significant: false,
             is_suspect: false,
             evidence,
             distance: Evidence::NONE,
             is_paired: true,
         }
+    }
+
+    /// Returns whether it is a measured figure that has become worse, but passes.
+    pub(crate) fn is_excused_cost(&self) -> bool {
+        self.judgement.kind == Kind::Excused
+            && self.verdict.is_none()
+            && self.is_significant
+            && !self.measure.is_share()
+    }
+
+    /// Replaces the verdict of the statistical tests, unless they decide.
+    fn apply_judgement(&mut self) {
+        self.verdict = match self.judgement.kind {
+            Kind::Counted | Kind::UnclearTest => self.verdict,
+            Kind::Excused => self.verdict.filter(|verdict| *verdict != Verdict::Worse),
+            Kind::NotJudged | Kind::OnlyReported => None,
+            Kind::NewProblem | Kind::NewTest | Kind::BrokenTest => Some(Verdict::Worse),
+            Kind::RepairedTest => Some(Verdict::Better),
+        };
     }
 
     /// Returns whether the mean has changed in this direction by enough to matter.
@@ -467,6 +497,7 @@ fn judge(comparison: &mut Comparison, thresholds: &Thresholds) {
             Verdict::Same
         });
     }
+    comparison.rows_mut().for_each(Row::apply_judgement);
     keep_hidden_suspects(comparison, thresholds);
     judge_cpu(comparison, thresholds);
     remark_on_certainty(comparison, thresholds);

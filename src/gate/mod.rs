@@ -3,7 +3,9 @@
 //! | file | what it is |
 //! |---|---|
 //! | `baseline` | the figures of a campaign, and their file |
-//! | `details`, `problems` | all findings of each run, and how often each one appears |
+//! | `details`, `outcomes` | all findings of each run, and their names on both sides |
+//! | `each_test`, `problems`, `judgement` | which tests are broken, which problems are new, and which runs are still needed |
+//! | `examples` | the runs that show these |
 //! | `program` | what a baseline knows about its program from other runs |
 //! | `kept` | lets the released `Baseline` keep the details |
 //! | `figure` | the figures that are compared |
@@ -22,9 +24,11 @@
 //! as soon as one run fails. If the baseline failed, too, McNemar's exact test compares how many runs changed from
 //! pass to fail and from fail to pass.
 //!
-//! *Known problems.* With `--allow-known`, a problem is worse without statistics if the baseline lacks it, or if it
+//! *Known problems.* With `--allow-known`, Fisher's exact test compares the failures of each test. Until that is clear,
+//! a test is worse if it never failed before, and now mostly does. A test that the baseline lacks is worse if it fails.
+//! Problems only count as far as the old code has got. One is worse without statistics if the baseline lacks it, or if it
 //! is in every run of a test that never had it. McNemar's test compares each of the others separately, so that a
-//! frequent one hides none. A test that the baseline lacks is worse if it fails its own checks.
+//! frequent one hides none.
 //!
 //! *Measured figures.* Wilcoxon's signed-rank test examines the relative differences of pairs in which both runs
 //! passed. It only assumes that the differences are symmetric around 0 if a change has no effect. This is true here,
@@ -56,20 +60,29 @@
 mod baseline;
 mod compare;
 mod details;
+mod each_test;
+mod examples;
 mod figure;
+mod judgement;
 mod kept;
+mod outcomes;
 mod pairing;
 mod problems;
 mod program;
 mod stats;
+#[cfg(test)]
+mod tests;
 mod thresholds;
 mod unpaired;
 
 pub use baseline::{Baseline, BaselineError, Collector, Played, TestRuns};
 pub use compare::{Comparison, Row, TestComparison, Verdict};
 pub(crate) use compare::{compare_detailed, compare_measures};
+pub(crate) use examples::Examples;
 pub use figure::Figure;
+pub(crate) use judgement::{Doubt, Kind, Need};
 pub use pairing::{FailedRun, Failures, Incomparable, check};
+pub(crate) use problems::judge_changes;
 pub use thresholds::{Thresholds, ThresholdsError};
 pub(crate) use {baseline::Detailed, figure::Measure};
 

@@ -39,6 +39,11 @@ impl Paired<'_> {
     }
 }
 
+pub(super) fn is_identical((one, other): &(&Played, &Played)) -> bool {
+    let fate = |run: &Played| (run.digest, run.failure.is_some(), run.warnings);
+    fate(one) == fate(other)
+}
+
 /// The runs that failed in one or both campaigns.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Failures {
@@ -259,7 +264,9 @@ fn paired(sides: [&Detailed; 2], places: [usize; 2], allows_known: bool) -> Pair
         if now.is_slow || other.failure.is_none() && before.is_slow {
             slow.push(one.iteration);
         }
-        if is_whole(one, before) && is_whole(other, now) {
+        // A run can be cheap because it breaks a rule, so the repair must not count as slower.
+        let end_alike = one.failure.is_none() == other.failure.is_none();
+        if is_whole(one, before) && is_whole(other, now) && end_alike && !before.lacks_persistence {
             // Descriptions of types can only be left out if both runs have counted them.
             let (types_before, types_now) = before.type_bytes.zip(now.type_bytes).unwrap_or_default();
             measured.push((sample(one, before, types_before), sample(other, now, types_now)));

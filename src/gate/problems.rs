@@ -1,128 +1,202 @@
-//! Counts each problem separately, for a gate that allows those of its baseline.
+//! Decides for each problem whether it is new, for a gate that allows those of its baseline.
 
-use std::collections::{BTreeMap, BTreeSet};
+use super::baseline::Detailed;
+use super::each_test::{self, ALWAYS};
+use super::judgement::{Doubt, Judged, Judgement, Judgements, Kind, Need};
+use super::outcomes::{Outcome, Outcomes, TestOutcomes};
+use super::thresholds::Thresholds;
+use crate::base::OrderBy as _;
+use crate::cluster::{Check, RunLimit};
+use crate::runner::internal::{Finding, NOT_WRITTEN};
 
-use super::baseline::{Detailed, Played};
-use super::pairing::Paired;
+/// The old code is known to have a problem, but not in a test that now always has it. That test gets so many runs.
+const RUNS_IN_TEST: u64 = 16;
 
-/// A test that never had a problem is worse if it now has it in every run, and has at least this many. Statistics would
-/// need twenty runs to notice that it is broken.
-const ALWAYS: usize = 3;
+/// The search for a problem ends if it has had this multiple of the runs that the new code has needed for all its sightings
+/// but one. Any of many tests can have a single one by chance.
+const ENOUGH: u64 = 50;
 
-/// Further findings of a run are told apart up to this number. A damaged file can claim any.
-const FURTHER_MAX: u64 = 20;
+/// Judges all tests and problems of two campaigns. The baseline comes first, and has this `name`.
+pub(crate) fn judge_changes(sides: [&Detailed; 2], name: &str, thresholds: &Thresholds) -> Judgements {
+    let outcomes = Outcomes::of(sides);
+    let mut judgements = each_test::judge(&outcomes.tests, thresholds.false_alarms);
+    let is_strict = sides[1].baseline.manifest.options.iter().any(|option| option == "--strict");
+    let is_progress = judgements.all.iter().any(|one| one.judgement.kind == Kind::RepairedTest);
+    judgements.excuses_warnings = is_progress && !is_strict;
+    judgements.lacks_persistence = outcomes.tests.iter().any(TestOutcomes::lacks_persistence);
 
-/// Where one problem appears.
-pub(super) struct Occurrences {
-    pub(super) problem: String,
-    /// The place of its test among the paired ones, or none for all tests.
-    pub(super) test: Option<usize>,
-    /// For each pair of runs, whether the baseline's is free of the problem, and whether the campaign's is.
-    pub(super) is_free: Vec<(bool, bool)>,
-    /// Whether it counts as worse without statistics.
-    pub(super) is_new: bool,
-    pub(super) is_of_new_test: bool,
+    let mut problems = outcomes.seen();
+    let paired = outcomes.tests.iter().flat_map(TestOutcomes::pairs);
+    problems.extend(paired.flat_map(|(old, _)| &old.problems).cloned());
+    for problem in &problems {
+        let mut judge = Judge { problem, outcomes: &outcomes, old_name: name, judgements: &mut judgements };
+        if !judge.add_if_new() {
+            judge.add_known();
+        }
+    }
+    judgements
 }
 
-/// Returns the problems of two campaigns, for all tests and for each one. The baseline comes first.
-pub(super) fn occurrences(sides: [&Detailed; 2], paired: &[Paired<'_>]) -> Vec<Occurrences> {
-    let [before, now] = sides.map(|side| problems_by_run(side, sides));
-    let known: BTreeSet<&String> = before.iter().flat_map(BTreeMap::values).flatten().collect();
-    let seen: BTreeSet<&String> = now.iter().flat_map(BTreeMap::values).flatten().collect();
-    let mut all = failures_without_baseline(sides[1], paired);
-    for &problem in known.union(&seen) {
-        if !known.contains(problem) && !sides[0].program.known_problems.contains(problem) {
-            // Runs without a partner count, too. Otherwise, their errors would pass the gate.
-            let is_free = now.iter().flat_map(BTreeMap::values).map(|run| (true, !run.contains(problem))).collect();
-            all.push(Occurrences {
-                problem: problem.clone(),
-                test: None,
-                is_free,
-                is_new: true,
-                is_of_new_test: false,
-            });
-            continue;
+/// Judges one problem.
+struct Judge<'a> {
+    problem: &'a str,
+    outcomes: &'a Outcomes<'a>,
+    old_name: &'a str,
+    judgements: &'a mut Judgements,
+}
+
+impl<'a> Judge<'a> {
+    fn is_in(&self, run: &Outcome<'_>) -> bool {
+        run.problems.contains(self.problem)
+    }
+
+    fn is_error_in(&self, test: &TestOutcomes<'_>) -> bool {
+        test.reported()
+            .any(|one| self.is_in(one) && one.run.failure.is_some() && !one.detail.warnings.contains(self.problem))
+    }
+
+    /// Returns whether it only says that a test has failed. Most tests share these names, whatever the cause.
+    fn is_failure_of_test(&self) -> bool {
+        Check::named(self.problem).is_some() || RunLimit::named(self.problem).is_some() || self.problem == NOT_WRITTEN
+    }
+
+    /// Returns the tests in which it can be a regression, those with an error first.
+    fn blamed_tests(&self) -> Vec<&'a TestOutcomes<'a>> {
+        let mut tests = Vec::from_iter(&self.outcomes.tests);
+        tests.retain(|test| test.reported().any(|run| self.is_in(run)) && self.counts_in(test));
+        tests.order_by_key(|test| !self.is_error_in(test));
+        tests
+    }
+
+    fn counts_in(&self, test: &TestOutcomes<'_>) -> bool {
+        let is_excused_warning = self.judgements.excuses_warnings && !self.is_error_in(test);
+        if is_excused_warning || test.lacks_persistence() {
+            return false;
         }
+        // A test that has failed before can fail at another check. Only its rate of failures matters.
+        if self.is_failure_of_test() {
+            return test.failures()[0].with == 0;
+        }
+        // Otherwise, the errors of a test that the baseline lacks would pass the gate.
+        test.old.is_empty() || test.has_worked() || test.pairs().any(|(old, new)| self.precedes_failure(old, new))
+    }
+
+    /// Returns whether a new run has it before the point at which its partner has failed.
+    fn precedes_failure(&self, old: &Outcome<'_>, new: &Outcome<'_>) -> bool {
+        // A run that waits in vain gets no further, however much time passes.
+        let has_stood_still = old.has_finding(Finding::is_standstill);
+        let is_earlier = new.detail.times_us.get(self.problem).is_some_and(|at| *at < old.run.virtual_time_us);
+        // Code that does more can fail sooner, so the time alone is not enough.
+        let does_no_more = new.run.failure == old.run.failure && new.run.ops == old.run.ops;
+        let does_less = new.run.ops < old.run.ops;
+        is_earlier && !has_stood_still && (does_no_more || does_less)
+    }
+
+    /// Unfinished solutions have many rare warnings. To show that one is new would take the whole search.
+    fn is_rare_warning(&self, tests: &[&TestOutcomes<'_>]) -> bool {
+        let [only] = tests else { return false };
+        let [_, new] = only.count(&|run| self.is_in(run));
+        !self.is_error_in(only) && new.with == 1 && new.runs > 1
+    }
+
+    /// Returns false if the old code has it, too.
+    fn add_if_new(&mut self) -> bool {
+        let in_old_code = |test: &&TestOutcomes<'_>| test.old.values().any(|run| self.is_in(run));
+        let earlier = Vec::from_iter(self.outcomes.tests.iter().filter(in_old_code));
+        let blamed = self.blamed_tests();
+        let is_known = if earlier.is_empty() {
+            self.outcomes.known.contains(self.problem)
+        } else {
+            // The rare failure of a test that works can also strike another. A test that does not work shows nothing.
+            let has_baseline = blamed.iter().any(|test| !test.old.is_empty());
+            !self.is_failure_of_test() || !has_baseline || earlier.iter().any(|test| test.has_worked())
+        };
+        if is_known {
+            self.remark_if_found_later(&earlier);
+        } else if blamed.is_empty() || self.is_rare_warning(&blamed) {
+            let tests = self.outcomes.tests.iter().filter(|test| test.reported().any(|run| self.is_in(run)));
+            self.add(Kind::OnlyReported, None, &Vec::from_iter(tests));
+        } else {
+            let [_, new] = self.add(Kind::NewProblem, None, &blamed).judgement.counts;
+            self.search(&blamed, (ENOUGH * new.runs).checked_div(new.with - 1).unwrap_or(u64::MAX));
+        }
+        !is_known
+    }
+
+    /// Adds a row for each test with it, and one for all tests.
+    fn add_known(&mut self) {
         let mut overall = Vec::new();
-        for (place, test) in paired.iter().enumerate() {
-            let lacks = |runs: &ByIteration, run: &Played| !runs[&run.iteration].contains(problem);
-            let [old, new] = [&before[test.places[0]], &now[test.places[1]]];
-            let is_free: Vec<_> = test.runs.iter().map(|(one, other)| (lacks(old, one), lacks(new, other))).collect();
-            overall.extend(&is_free);
-            if is_free.iter().any(|pair| *pair != (true, true)) {
-                let is_known = sides[0].program.known_in_test.contains(&(problem.clone(), test.test.path()));
-                let is_new = !is_known && is_free.len() >= ALWAYS && is_free.iter().all(|pair| *pair == (true, false));
-                all.push(Occurrences {
-                    problem: problem.clone(),
-                    test: Some(place),
-                    is_free,
-                    is_new,
-                    is_of_new_test: false,
-                });
+        let paired = Vec::from_iter(self.outcomes.tests.iter().filter(|test| test.pairs().next().is_some()));
+        for test in &paired {
+            let is_free: Vec<_> = test.pairs().map(|(old, new)| (!self.is_in(old), !self.is_in(new))).collect();
+            let counts = test.has_worked() && self.counts_in(test);
+            // A sum of only the tests in which it counts would leave out those that have lost it.
+            let fails_now = test.failures()[1].is_most();
+            if test.has_worked() && !test.lacks_persistence() && !fails_now {
+                overall.extend(&is_free);
+            }
+            if is_free.iter().all(|pair| *pair == (true, true)) {
+                continue;
+            }
+            // Statistics would need twenty runs to notice that a test now always has it.
+            let [old, new] = test.count(&|run| self.is_in(run));
+            if counts && old.with == 0 && new.is_all() && is_free.len() as u64 >= ALWAYS {
+                self.add(Kind::NewProblem, Some(test), &[test]);
+                self.search(&[test], RUNS_IN_TEST);
+            } else if fails_now {
+                self.add(Kind::NotJudged, Some(test), &[test]).is_free = is_free;
+            } else {
+                self.add(if counts { Kind::Counted } else { Kind::Excused }, Some(test), &[test]).is_free = is_free;
             }
         }
-        if paired.len() > 1 {
-            all.push(Occurrences {
-                problem: problem.clone(),
-                test: None,
-                is_free: overall,
-                is_new: false,
-                is_of_new_test: false,
-            });
+        if paired.len() > 1 && !overall.is_empty() {
+            let blamed = self.blamed_tests();
+            self.add(if blamed.is_empty() { Kind::Excused } else { Kind::Counted }, None, &blamed).is_free = overall;
         }
     }
-    all
-}
 
-/// The problems of each run of a test.
-type ByIteration = BTreeMap<u64, BTreeSet<String>>;
-
-/// Names the problems of one side in the way that both `sides` allow.
-fn problems_by_run(side: &Detailed, sides: [&Detailed; 2]) -> Vec<ByIteration> {
-    let have_details = sides.iter().all(|side| side.details.is_some());
-    // A run that has ended at its first error has fewer findings.
-    let end_alike = sides[0].baseline.manifest.rules == sides[1].baseline.manifest.rules;
-    let mut details = sides.iter().flat_map(|side| &side.details).flatten().flat_map(BTreeMap::values);
-    let have_identities = details.all(|detail| detail.problems.is_empty() || !detail.identities.is_empty());
-    let problems = |test: usize, run: &Played| {
-        if have_details {
-            let detail = side.detail(test, run.iteration);
-            return if have_identities { detail.identities.clone() } else { detail.problems.clone() };
+    /// Adds a judgement of the runs of some `tests`, in the row of one test or of all.
+    fn add(&mut self, kind: Kind, row: Option<&TestOutcomes<'_>>, tests: &[&TestOutcomes<'_>]) -> &mut Judged {
+        let mut judgement = Judgement { kind, ..Judgement::default() };
+        for test in tests {
+            judgement.tests.push(test.test.clone());
+            for (sum, count) in judgement.counts.iter_mut().zip(test.count(&|run| self.is_in(run))) {
+                sum.with += count.with;
+                sum.runs += count.runs;
+            }
         }
-        let counted = if end_alike { run.warnings.min(FURTHER_MAX) } else { 0 };
-        let further = (1..=counted).map(|count| format!("{count} or more further findings"));
-        run.failure.iter().cloned().chain(further).collect()
-    };
-    let tests = side.baseline.tests.iter().enumerate();
-    tests.map(|(place, test)| test.runs.values().map(|run| (run.iteration, problems(place, run))).collect()).collect()
-}
+        let test = row.map(|row| row.test.clone());
+        self.judgements.all.push_mut(Judged { problem: self.problem.to_owned(), test, judgement, is_free: Vec::new() })
+    }
 
-/// Returns one problem for each test that the baseline lacks, and that fails its own checks. Most tests share these, so a
-/// known name is no evidence that such a failure is known.
-fn failures_without_baseline(campaign: &Detailed, paired: &[Paired<'_>]) -> Vec<Occurrences> {
-    let mut found = Vec::new();
-    for (place, test) in campaign.baseline.tests.iter().enumerate() {
-        if paired.iter().any(|pair| pair.places[1] == place) {
-            continue;
+    /// Asks for runs of the old code, until these tests have had `limit` further ones.
+    fn search(&mut self, tests: &[&TestOutcomes<'_>], limit: u64) {
+        if self.is_failure_of_test() && self.judgements.is_clearly_worse {
+            return;
         }
-        let passes = |run: &Played| run.failure.is_none() || campaign.detail(place, run.iteration).only_breaks_rules;
-        if !test.runs.values().all(passes) {
-            let problem = format!("a failure of the new test {}", campaign.baseline.manifest.tests[place].info.path());
-            let is_free = test.runs.values().map(|run| (true, passes(run))).collect();
-            found.push(Occurrences { problem, test: None, is_free, is_new: true, is_of_new_test: true });
+        let played: u64 = tests.iter().map(|test| test.further_old_runs()).sum();
+        if played > 0 {
+            let Judge { problem, old_name, .. } = self;
+            let of = if let [only] = tests { only.test.path() } else { "its tests".to_owned() };
+            self.judgements
+                .remarks
+                .push(format!("{old_name} does not show `{problem}` in {played} further runs of {of}"));
+        }
+        for test in tests.iter().filter(|test| played < limit && !test.old.is_empty()) {
+            let runs = (limit - played).min(test.old.len() as u64);
+            self.judgements.doubts.push(Doubt { test: test.test.clone(), need: Need::Search, runs });
         }
     }
-    found
-}
 
-impl Detailed {
-    /// Returns in how many runs of the test with this path a problem has appeared, and the number of all its runs.
-    pub(crate) fn runs_with(&self, problem: &str, path: &str) -> (u64, u64) {
-        let Some(test) = self.baseline.manifest.tests.iter().position(|test| test.info.path() == path) else {
-            return (0, 0);
-        };
-        let runs = &self.baseline.tests[test].runs;
-        let with_problem = runs.keys().filter(|iteration| self.detail(test, **iteration).identities.contains(problem));
-        (with_problem.count() as u64, runs.len() as u64)
+    fn remark_if_found_later(&mut self, tests: &[&TestOutcomes<'_>]) {
+        let runs = tests.iter().flat_map(|test| test.old.values().map(|run| (&test.test, run)));
+        let first = runs.filter(|(_, run)| self.is_in(run)).min_by_key(|(_, run)| run.is_further);
+        if let Some((test, Outcome { run, is_further: true, .. })) = first {
+            let Judge { problem, old_name, .. } = self;
+            let (iteration, path) = (run.iteration, test.path());
+            self.judgements
+                .remarks
+                .push(format!("`{problem}` is not new: {old_name} has it in iteration {iteration} of {path}"));
+        }
     }
 }

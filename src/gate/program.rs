@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
+use crate::sources::Functions;
+
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Program {
@@ -11,7 +13,13 @@ pub(crate) struct Program {
     pub(crate) code: BTreeSet<String>,
     /// The names of the findings that other runs of the program have had.
     pub(crate) known_problems: BTreeSet<String>,
-    /// Some of them, each with the path of a test that has shown it.
-    #[serde(skip)]
-    pub(crate) known_in_test: Vec<(String, String)>,
+    /// Its functions, if a problem is named after one. Files before release 0.1.7 lack them.
+    #[serde(skip_serializing_if = "Functions::is_empty")]
+    pub(crate) functions: Functions,
+}
+
+impl Program {
+    pub(crate) fn has_code_of(&self, other: &Program) -> bool {
+        !other.code.is_empty() && other.code.is_subset(&self.code)
+    }
 }

@@ -38,6 +38,10 @@ fn fisher(samples: &[Samples]) -> (f64, f64) {
     let values = |side: usize| samples.iter().flat_map(move |test| &test[side]);
     let runs = [0, 1].map(|side| values(side).count() as u64);
     let zeros = [0, 1].map(|side| values(side).filter(|value| **value == 0.0).count() as u64);
+    fisher_of_counts(runs, zeros)
+}
+
+pub(super) fn fisher_of_counts(runs: [u64; 2], zeros: [u64; 2]) -> (f64, f64) {
     let at_most = |side: usize| {
         let draws = Hypergeometric::new(runs[0] + runs[1], zeros[0] + zeros[1], runs[side]);
         draws.map_or(1.0, |draws| draws.cdf(zeros[side]))

@@ -56,12 +56,20 @@ impl Account<'_> {
         if self.verdict.status == Status::NotCompiled {
             return Some("a lab does not compile, so its tests have not run");
         }
-        self.verdict.allows_errors.then_some("the errors do not count, because none is new or more frequent")
+        self.verdict.allows_errors.then_some("the errors do not count, because none is a regression")
     }
 
     /// Returns the comparison with an earlier campaign, if there is one.
     pub(super) fn side_by_side(&self) -> Option<SideBySide> {
         self.comparison.map(|comparison| SideBySide::of(comparison, false, self.replay))
+    }
+
+    /// Returns whether the gate lets the errors of a test pass.
+    pub(super) fn allows_errors_of(&self, test: &TestSummary) -> bool {
+        let regressions = self.comparison.map(Comparison::regressions).unwrap_or_default();
+        let blamed = Vec::from_iter(regressions.iter().flat_map(|(_, row)| &row.judgement.tests));
+        let others_are_blamed = !blamed.is_empty() && !blamed.contains(&&test.test);
+        self.verdict.allows_errors || others_are_blamed
     }
 
     /// Returns the tests with failed runs.

@@ -6,8 +6,12 @@ use colored::Colorize as _;
 use comfy_table::{CellAlignment, Table, presets};
 
 use super::ReplayCommand;
-use super::side_by_side::{Figures, SideBySide};
+use super::plain::line;
+use super::side_by_side::{Figures, SideBySide, compared_runs};
 use crate::gate::{Comparison, Verdict};
+
+/// Maximum number of remarks before the screen of a gate.
+const REMARKS: usize = 4;
 
 const HEAD: [&str; 6] = ["test", "figure", "baseline", "now", "change", ""];
 
@@ -31,6 +35,16 @@ pub fn comparison_text(comparison: &Comparison, verbose: bool, quiet: bool, repl
     let head = if sides.verdict == Verdict::Worse { sides.head.red() } else { sides.head.green() };
     let _ = write!(text, "{}{}", head.bold(), sides.detail);
     text
+}
+
+/// Returns the lines with the first remarks, for a report that ends with the screen of a gate.
+pub(crate) fn remarks_text(comparison: &Comparison) -> Vec<String> {
+    let mut remarks: Vec<String> = comparison.remarks.iter().take(REMARKS).map(|remark| line(remark)).collect();
+    if comparison.remarks.len() > REMARKS {
+        remarks.push("--verbose has more notes".to_owned());
+    }
+    let notes = remarks.iter().map(|remark| format!("{} {remark}", "note:".yellow().bold()));
+    notes.chain([compared_runs(comparison)]).collect()
 }
 
 fn indented(text: &str) -> String {

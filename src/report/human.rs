@@ -127,8 +127,7 @@ impl Human {
     pub(crate) fn show_run(&mut self, result: &RunResult, summary: &Summary) {
         self.progress.inc(1);
         if !result.run.outcome.passed() {
-            self.failed = summary.failed();
-            self.progress.set_message(format!(", {}", format!("{} with errors", self.failed).red()));
+            self.show_failed(summary.failed());
         }
         if self.verbose {
             let passed = result.run.outcome.passed();
@@ -144,6 +143,20 @@ impl Human {
             lines.iter().flatten().for_each(|line| self.begin(line));
         }
         self.log_progress();
+    }
+
+    /// Only adds a run to the progress, which can span several campaigns.
+    pub(crate) fn count_run(&mut self, result: &RunResult) {
+        self.progress.inc(1);
+        if !result.run.outcome.passed() {
+            self.show_failed(self.failed + 1);
+        }
+        self.log_progress();
+    }
+
+    fn show_failed(&mut self, failed: u64) {
+        self.failed = failed;
+        self.progress.set_message(format!(", {}", format!("{failed} with errors").red()));
     }
 
     fn log_progress(&self) {

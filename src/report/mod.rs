@@ -75,11 +75,13 @@ pub(crate) mod watch;
 mod wrap;
 
 pub(crate) use answer::{
+    gate::GateChanges,
     parts::Outline,
     problem::Page,
     screen::{Answer, first_names},
 };
 pub use comparison::comparison_text;
+pub(crate) use comparison::remarks_text;
 #[cfg(feature = "go")]
 pub(crate) use diagram::StepCode;
 #[cfg(all(unix, feature = "grade"))]

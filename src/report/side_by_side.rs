@@ -58,7 +58,6 @@ impl SideBySide {
     pub(super) fn of(comparison: &Comparison, verbose: bool, replay: &ReplayCommand) -> SideBySide {
         let (head, detail) = verdict(comparison);
         let rows = comparison.rows().filter(|row| verbose || is_worth_a_line(comparison, row));
-        let (pairs, identical) = (comparison.pairs(), comparison.identical());
         SideBySide {
             baseline: line(&comparison.names[0]),
             verdict: comparison.verdict(),
@@ -67,12 +66,17 @@ impl SideBySide {
             rows: rows.map(|(test, row)| Figures::of(comparison, test, row)).collect(),
             failures: failures(comparison, replay),
             remarks: comparison.remarks.iter().map(|remark| line(remark)).collect(),
-            pairs: if comparison.is_paired() {
-                format!("{} of runs compared, of which {identical} are identical", count(pairs, "pair"))
-            } else {
-                format!("{} of each campaign compared", count(pairs, "run"))
-            },
+            pairs: compared_runs(comparison),
         }
+    }
+}
+
+pub(super) fn compared_runs(comparison: &Comparison) -> String {
+    let (pairs, identical) = (comparison.pairs(), comparison.identical());
+    if comparison.is_paired() {
+        format!("{} of runs compared, of which {identical} are identical", count(pairs, "pair"))
+    } else {
+        format!("{} of each campaign compared", count(pairs, "run"))
     }
 }
 
@@ -83,6 +87,7 @@ fn is_worth_a_line(comparison: &Comparison, (test, row): &(Option<&TestCompariso
     let sums_up = test.is_none() || comparison.tests.len() == 1;
     has_changed
         || row.is_suspect
+        || row.is_excused_cost()
         || (sums_up && row.change.or(row.campaign).is_some() && comparison.identical() < comparison.pairs())
 }
 
@@ -222,7 +227,7 @@ impl FailureList {
 }
 
 /// Returns the verdict, and the figures that it is based on.
-fn verdict(comparison: &Comparison) -> (String, String) {
+pub(super) fn verdict(comparison: &Comparison) -> (String, String) {
     let baseline = line(&comparison.names[0]);
     let verdict = comparison.verdict();
     let changed: Vec<String> =
@@ -237,7 +242,7 @@ fn verdict(comparison: &Comparison) -> (String, String) {
 }
 
 /// Formats a changed figure, such as `RPCs per op of 2B/count (+98.3 %)`.
-fn named(test: Option<&TestComparison>, row: &Row) -> String {
+pub(super) fn named(test: Option<&TestComparison>, row: &Row) -> String {
     let change = change(row);
     let change = if change.is_empty() { change } else { format!(" ({change})") };
     format!("{} of {}{change}", subject(row), name(test))

@@ -42,6 +42,7 @@ pub(crate) use results::identity::ProblemId;
 pub use results::location::Location;
 pub(crate) use results::piece::Piece;
 pub use results::rate::{failure_rate_upper_95, runs_to_confirm};
+pub(crate) use results::summary::Regression;
 pub(crate) use results::summary::Skip;
 pub(crate) use results::symptoms::Symptom;
 pub(crate) use results::worst::WorstRun;

@@ -12,11 +12,8 @@ use crate::trace::Digest;
 /// Number of hexadecimal digits in the hash of a word.
 const DIGITS: usize = 4;
 
-/// A single common pair, such as `rf.mu`, says nothing.
-const FEWEST_PAIRS: usize = 2;
-
-/// At least one in so many of the pairs that a function has gained must have moved there. A short one is mostly its signature.
-const ONE_IN: usize = 5;
+/// At least one in so many of the pairs that a function has gained must have moved there. A getter is mostly its signature.
+const ONE_IN: usize = 8;
 
 /// The hashes of the words in each function of a solution, by file and name. Records of problems and baselines store them.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -100,26 +97,43 @@ impl Functions {
         }
         let mut moves = Vec::new();
         for from in self.all().into_iter().filter(is_changed) {
-            let mut lost = without(&pairs(self.words(&from)), &pairs(later.words(&from)));
-            let mut candidates = Vec::from_iter(gains.iter().filter(|(_, to)| self.can_move(later, &from, to)));
-            while let Some(best) = (0..candidates.len()).max_by_key(|place| likeness(&lost, &candidates[*place].0)) {
-                let (gained, to) = candidates.remove(best);
-                if likeness(&lost, gained).is_none() {
-                    break;
-                }
-                lost = without(&lost, gained);
-                moves.push(Move { from: from.clone(), to: to.clone() });
-            }
+            moves.extend(
+                self.destinations(&from, later, &gains)
+                    .into_iter()
+                    .map(|to| Move { from: from.clone(), to: to.clone() }),
+            );
         }
         moves
     }
 
-    fn can_move(&self, later: &Functions, from: &Function, to: &Function) -> bool {
-        let (is_gone, is_new) = (!later.has(from), !self.has(to));
-        let is_renamed = is_gone && is_new;
-        let is_extracted = is_new && later.contains(from, &to.name);
-        let is_inlined = is_gone && self.contains(to, &from.name);
-        from.is_beside(&to.file) && (is_renamed || is_extracted || is_inlined)
+    /// `gains` has each function that has changed, with the pairs that it has gained.
+    fn destinations<'a>(
+        &self,
+        from: &Function,
+        later: &Functions,
+        gains: &'a [(Pairs<'_>, Function)],
+    ) -> Vec<&'a Function> {
+        let mut lost = without(&pairs(self.words(from)), &pairs(later.words(from)));
+        let mut found: Vec<&Function> = Vec::new();
+        loop {
+            let mut candidates = Vec::new();
+            for (gained, to) in gains.iter().filter(|(_, to)| from.is_beside(&to.file) && !found.contains(&to)) {
+                let overlap = Overlap::of(&lost, gained);
+                let (is_gone, is_new) = (!later.has(from), !self.has(to));
+                let is_called = found.iter().chain([&from]).any(|caller| later.contains(caller, &to.name));
+                let is_renamed = is_gone && is_new && overlap.is_large();
+                let is_extracted = is_new && is_called;
+                let is_inlined = is_gone && self.contains(to, &from.name);
+                if overlap.is_telling() && (is_renamed || is_extracted || is_inlined) {
+                    candidates.push((overlap.likeness(), gained, to));
+                }
+            }
+            let Some((_, gained, to)) = candidates.into_iter().max_by_key(|(likeness, ..)| *likeness) else {
+                return found;
+            };
+            lost = without(&lost, gained);
+            found.push(to);
+        }
     }
 
     /// Returns where a line can have moved, if nothing else is known of the version that had it.
@@ -169,13 +183,33 @@ fn without<'a>(all: &Pairs<'a>, others: &Pairs<'_>) -> Pairs<'a> {
     left
 }
 
-/// Returns a number that grows with the share of common pairs, or none if there are too few for a move.
-fn likeness(lost: &Pairs<'_>, gained: &Pairs<'_>) -> Option<usize> {
-    let [only_lost, lost, gained] = [&without(lost, gained), lost, gained].map(|pairs| pairs.values().sum::<usize>());
-    let common = lost - only_lost;
-    let is_half_of_smaller = 2 * common >= lost.min(gained);
-    let is_move = common >= FEWEST_PAIRS && is_half_of_smaller && ONE_IN * common >= gained;
-    is_move.then(|| 1_000 * common / (lost + gained))
+/// The numbers of pairs that one function has lost, that another one has gained, and that are both.
+struct Overlap {
+    lost: usize,
+    gained: usize,
+    common: usize,
+}
+
+impl Overlap {
+    fn of(lost: &Pairs<'_>, gained: &Pairs<'_>) -> Overlap {
+        let [only_lost, lost, gained] =
+            [&without(lost, gained), lost, gained].map(|pairs| pairs.values().sum::<usize>());
+        Overlap { lost, gained, common: lost - only_lost }
+    }
+
+    /// Returns whether it shows a move between a function and one that it calls.
+    fn is_telling(&self) -> bool {
+        self.common > 0 && ONE_IN * self.common >= self.gained
+    }
+
+    /// Returns whether it shows a move without further evidence.
+    fn is_large(&self) -> bool {
+        self.common > 1 && 2 * self.common >= self.lost.min(self.gained)
+    }
+
+    fn likeness(&self) -> usize {
+        1_000 * self.common / (self.lost + self.gained)
+    }
 }
 
 #[cfg(test)]
@@ -213,6 +247,8 @@ mod tests {
         let split = [("elect", &*shorter), ("leads", "return rf.role == Leader")];
         assert_eq!(moves(&[("elect", ELECT)], &split), "elect>leads");
         assert_eq!(moves(&split, &[("elect", ELECT)]), "leads>elect");
+        let with_getter = ELECT.replace("rf.role", "rf.get()");
+        assert_eq!(moves(&[("elect", ELECT)], &[("b", &with_getter), ("get", "return rf.role")]), "elect>b elect>get");
     }
 
     #[test]
@@ -226,6 +262,6 @@ mod tests {
 
     #[test]
     fn hashes_keep_the_values_that_files_store() {
-        assert_eq!(hashes("rf.votedFor = -1"), "PIN");
+        assert_eq!(hashes("rf.votedFor = -1"), "5899ee4d5598");
     }
 }

@@ -66,8 +66,13 @@ impl Listing {
 
     /// Returns a hash of its folder and its files.
     pub(crate) fn digest(&self) -> Digest {
-        let mut digest = Digest::EMPTY;
+        let mut digest = self.digest_of_files();
         digest.bytes(format!("{:?}", (&self.folder, &self.root)).as_bytes());
+        digest
+    }
+
+    pub(crate) fn digest_of_files(&self) -> Digest {
+        let mut digest = Digest::EMPTY;
         for (name, file) in &self.files {
             digest.bytes(name.as_bytes());
             digest.bytes(file.text.as_bytes());

@@ -155,7 +155,7 @@ pub(crate) struct GateArgs {
     #[arg(conflicts_with_all = ["save_baseline", "until_failure", "until_new", "time_budget", "fail_fast", "max_fail", "failed"])]
     pub(crate) against: Option<String>,
 
-    /// Search that revision for about this much CPU time before a problem counts as new. The default is 60s.
+    /// Spend about this much CPU time on further runs that show whether a problem is new. The default is 60s.
     #[arg(long, value_name = "TIME", requires = "against", value_parser = humantime::parse_duration)]
     pub(crate) search_budget: Option<std::time::Duration>,
 
@@ -170,11 +170,23 @@ pub(crate) struct GateArgs {
     /// Read from this file what counts as worse. The default is ci/gate.toml, or built-in values.
     #[arg(long, value_name = "FILE", requires = "compared")]
     pub(crate) gate: Option<PathBuf>,
+
+    /// Whether raftlab looks for a suitable commit, from `against` or from the work tree backwards.
+    #[arg(skip)]
+    pub(crate) chooses_commit: bool,
+
+    /// Whether it leaves out the parts that neither side has started.
+    #[arg(skip)]
+    pub(crate) chooses_parts: bool,
 }
 
 impl GateArgs {
+    pub(crate) fn has_commit(&self) -> bool {
+        self.against.is_some() || self.chooses_commit
+    }
+
     pub(crate) fn allows_known(&self) -> bool {
-        self.allow_known || self.against.is_some()
+        self.allow_known || self.has_commit()
     }
 }
 

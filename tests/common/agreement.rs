@@ -35,8 +35,7 @@ impl Reports {
         let error = regex::Regex::new(
             r"(?m)^(error:|not written yet:|worse than|VIOLATED|FAILED|PANICKED|STUCK|DEADLOCK|OVER-LIMIT) ",
         );
-        let shows_error = error.expect("it is a pattern").is_match(&ended.stderr)
-            && !ended.stderr.contains("has these problems, too");
+        let shows_error = error.expect("it is a pattern").is_match(&ended.stderr);
         let mut agreements = vec![
             ("the screen", shows_error == fails),
             (

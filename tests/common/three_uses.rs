@@ -37,7 +37,7 @@ impl OwnRaft<'_> {
         let shell = self.shell;
         shell(&format!("git init -qb main && {COMMIT}")).says(0, &[]);
         let job = "raftlab test persist1 re-election --iterations 2";
-        let gate = format!("{job} --against main --search-budget 0s");
+        let gate = "raftlab gate persist1 re-election --iterations 2 --search-budget 0s";
         let passed = shell(job);
         passed.says(0, &["4 runs passed, 0 failed", "limit 10\n", "limit 5000 ms\n"]);
         assert!(!passed.stderr.contains("reference"), "{}", passed.stderr);
@@ -47,7 +47,7 @@ impl OwnRaft<'_> {
 
         self.edit(self.print);
         let compared = shell(&format!("{gate} --message-format json"));
-        compared.says(0, &["running the same seeds with main"]);
+        compared.says(0, &["the last commit with other code", "The gate passes."]);
         assert_eq!(compared.json_of("comparison")[0]["pairs"], 4);
         let found = shell("raftlab grep 'I have won'");
         let line = Regex::new(r"\d{3}\.\d{6} INFO S\d\.\d T\d+ I have won").unwrap();
@@ -55,16 +55,16 @@ impl OwnRaft<'_> {
 
         self.edit(self.fast_heartbeats);
         shell(job).says(1, &["limit 10: broken"]);
-        shell(&gate).says(1, &["heartbeat rate", "worse than main"]);
+        shell(gate).says(1, &["too many heartbeats", "worse than "]);
 
         self.edit(self.slow_reelection);
         shell(job).says(1, &["limit 5000 ms: broken"]);
-        shell(&gate).says(1, &["worse than main"]);
+        shell(gate).says(1, &["The gate fails for ", "worse than "]);
 
         let (erase, code, message) = self.erase;
         // An empty solution must not even pass against itself.
         shell(&format!("{erase} && {COMMIT}")).says(0, &[]);
-        for command in [job, &gate, "raftlab check re-election"] {
+        for command in [job, &format!("{gate} --against main"), "raftlab check re-election"] {
             shell(command).says(code, &[message]);
         }
     }

@@ -25,6 +25,7 @@ mod manual;
 mod prints;
 mod questions;
 mod rare_bugs;
+mod refactoring;
 mod reference_raft;
 mod search;
 mod sequences;

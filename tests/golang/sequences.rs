@@ -3,6 +3,7 @@
 //! - A problem is only called fixed if the solution lacks its mistake, and only still there if it has it.
 //! - No open problem is lost. A fixed one is open again once a program that has had it returns.
 //! - Once all mistakes are repaired, `check --confirm` calls them fixed.
+//! - An open problem is never called new, even if its code is renamed, moved or extracted, or a test is edited.
 //! - The exit code and the status agree.
 //!
 //! `SEQUENCES=0..300` chooses other seeds than those of CI.
@@ -59,6 +60,32 @@ const MISTAKES: [Mistake; 4] = [
     },
 ];
 
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+enum Layout {
+    Original,
+    Renamed,
+    Moved,
+    Extracted,
+}
+
+impl Layout {
+    const ALL: [Layout; 4] = [Layout::Original, Layout::Renamed, Layout::Moved, Layout::Extracted];
+
+    /// Returns the name and the text of a file in this layout.
+    fn apply(self, file: &str, text: String) -> (String, String) {
+        let text = match self {
+            Layout::Original => text,
+            Layout::Renamed => text.replace("campaign(", "startElection("),
+            Layout::Moved if file == "raft.go" => text,
+            Layout::Moved => return (format!("moved_{file}"), text),
+            Layout::Extracted => text
+                .replace(") GetState() ", ") GetState() (int, bool) { return rf.status() }\nfunc (rf *Raft) status() ")
+                .replace(") campaign() ", ") campaign() { rf.stand() }\nfunc (rf *Raft) stand() "),
+        };
+        (file.to_owned(), text)
+    }
+}
+
 /// The places of a program's mistakes.
 type Program = BTreeSet<usize>;
 
@@ -94,8 +121,11 @@ struct Sequence<'a> {
     /// All programs so far, the current one last.
     programs: Vec<Program>,
     has_comment: bool,
+    layout: Layout,
+    /// Draws the layouts, and the edits of a test.
+    refactoring: Random,
     /// The mistakes that raftlab has reported, each with its program, and those that it has not called fixed since.
-    reported: BTreeSet<(usize, Program)>,
+    reported: BTreeSet<(usize, Program, Layout)>,
     open: BTreeSet<usize>,
     log: String,
     answers: &'a mut BTreeMap<String, u64>,
@@ -117,6 +147,8 @@ impl<'a> Sequence<'a> {
             folder: "one",
             programs: vec![program],
             has_comment: false,
+            layout: Layout::Original,
+            refactoring: Random::new(!seed),
             reported: BTreeSet::new(),
             open: BTreeSet::new(),
             log: format!("sequence {seed}\n"),
@@ -137,7 +169,14 @@ impl<'a> Sequence<'a> {
                 }
                 _ => self.run(&[line]),
             }
+            if self.refactoring.below(3) == 0 {
+                self.draw_layout();
+            }
             self.edit();
+        }
+        let has_own_test = self.refactoring.below(2) == 0;
+        if has_own_test {
+            self.weaken_own_test();
         }
         // This finds nearly nothing by itself, so it shows what is remembered.
         self.run(&[format!("test {} -n 1 --rules none", TESTS.join(" "))]);
@@ -145,7 +184,33 @@ impl<'a> Sequence<'a> {
         self.programs.push(Program::new());
         self.write_program();
         self.run(&[format!("check --confirm {}", TESTS.join(" "))]);
+        // A fix needs the run of the last report, which can be one of the student's test.
+        if has_own_test && !self.open.is_empty() {
+            self.run(&[format!("check --confirm {}", self.solution.0.path("mine.toml").display())]);
+        }
         assert!(self.open.is_empty(), "{:?} are repaired, but stay open\n{}", self.open, self.log);
+    }
+
+    fn draw_layout(&mut self) {
+        let others = Vec::from_iter(Layout::ALL.into_iter().filter(|other| *other != self.layout));
+        self.layout = others[self.refactoring.below(others.len() as u64) as usize];
+    }
+
+    /// Runs a test of the student, and then an edited one that finds less, with other code.
+    fn weaken_own_test(&mut self) {
+        let (reported, open) = (self.reported.clone(), self.due());
+        self.check_own_test("one \"a\"\ncrash S0\nrestart S0\none \"b\"", 4);
+        self.draw_layout();
+        self.write_program();
+        self.check_own_test("sleep 1 ms", 30);
+        // Only the problems of other tests must stay open.
+        self.reported = reported;
+        self.open = &self.open & &open;
+    }
+
+    fn check_own_test(&mut self, steps: &str, runs: u64) {
+        self.solution.0.write("mine.toml", &format!("[[test]]\nname = 'own'\nservers = 3\nsteps = {steps:?}"));
+        self.run(&[format!("check {} -n {runs}", self.solution.0.path("mine.toml").display())]);
     }
 
     fn one_of<T: Clone>(&mut self, all: &[T]) -> T {
@@ -199,12 +264,18 @@ impl<'a> Sequence<'a> {
 
     fn write_program(&mut self) {
         self.log += &format!("# mistakes {:?}, comment {}, folder {}\n", self.program(), self.has_comment, self.folder);
+        self.log += &format!("# layout {:?}\n", self.layout);
+        self.solution
+            .0
+            .shell(&format!("cd {}/src/raft && rm -f *replication.go *election.go", self.folder))
+            .says(0, &[]);
         for file in ["raft.go", "replication.go", "election.go"] {
             let mut text = std::fs::read_to_string(reference().join("src/raft").join(file)).expect("it is text");
             for mistake in self.program().into_iter().map(|place| &MISTAKES[place]).filter(|one| one.file == file) {
                 assert!(text.contains(mistake.right), "{file} does not say {}", mistake.right);
                 text = text.replace(mistake.right, mistake.wrong);
             }
+            let (file, mut text) = self.layout.apply(file, text);
             if self.has_comment {
                 text = text.replace("{\n", "{\n// A comment.\n");
             }
@@ -257,7 +328,7 @@ impl<'a> Sequence<'a> {
                 has_summary = true;
                 self.judge(&event, false);
             } else if let Some(mistake) = mistake_of(&event["failure"]) {
-                self.reported.insert((mistake, self.program()));
+                self.reported.insert((mistake, self.program(), self.layout));
                 self.open.insert(mistake);
             }
         }
@@ -270,8 +341,9 @@ impl<'a> Sequence<'a> {
 
     /// Returns the mistakes that must be open.
     fn due(&self) -> BTreeSet<usize> {
-        let returned = self.reported.iter().filter(|(_, program)| *program == self.program());
-        returned.map(|(mistake, _)| *mistake).chain(self.open.iter().copied()).collect()
+        let returned =
+            self.reported.iter().filter(|(_, program, layout)| *program == self.program() && *layout == self.layout);
+        returned.map(|(mistake, ..)| *mistake).chain(self.open.iter().copied()).collect()
     }
 
     fn judge(&mut self, summary: &Value, must_name_all: bool) {
@@ -285,12 +357,15 @@ impl<'a> Sequence<'a> {
                 let Some(mistake) = mistake_of(problem) else { continue };
                 named.insert(mistake);
                 let is_present = self.program().contains(&mistake);
+                // The second rule of a mistake can appear as a problem of its own.
+                let must_be_known = must_name_all && due.contains(&mistake) && MISTAKES[mistake].rules.len() == 1;
+                assert!(change != "new" || !must_be_known, "{} is not new\n{}", problem["name"], self.log);
                 if change == "fixed" {
                     assert!(!is_present, "{} is not fixed\n{}", problem["name"], self.log);
                     self.open.remove(&mistake);
                 } else if list == "problems" || change.starts_with("still") {
                     assert!(is_present, "{} is not there\n{}", problem["name"], self.log);
-                    self.reported.insert((mistake, self.program()));
+                    self.reported.insert((mistake, self.program(), self.layout));
                     self.open.insert(mistake);
                 }
             }

@@ -430,24 +430,49 @@ exit "${CODE:-0}"
     }
 
     #[test]
-    fn gate_in_go_runs_the_command_of_the_readme_with_the_right_commit() {
-        let readme = "test 3A 3B 3C 3D --with-x-tests --against";
-        assert!(include_str!("../../README.md").contains(readme));
+    fn gate_in_go_runs_the_command_of_the_readme() {
+        assert!(include_str!("../../README.md").contains("`raftlab gate`"));
         let step = command(&yaml("engines/github-gate.yml")[0]["jobs"]["gate"], "--against");
         let bench = Bench::new();
         bench.write(
             "step",
             &format!("raftlab() {{ echo \"$@\" >&2; return 5; }}\n{}", step.replace("~/raftlab/bin/", "")),
         );
+        bench.shell("BASE=abc FOLDER=. PARTS= RUNNER_TEMP=. bash -e step").says(5, &["gate --against abc "]);
+    }
+
+    #[test]
+    fn gates_compare_with_the_last_commit_that_has_passed() {
+        let [step, in_rust] = ["engines/github-gate.yml", "../labs/skeleton/.github/workflows/gate.yml"]
+            .map(|file| command(&yaml(file)[0]["jobs"]["gate"], "rev-list"));
+        assert_eq!(step, in_rust);
+        let bench = Bench::new();
+        let gh = "gh() { if [[ $* = *'--status success' ]]; then git rev-parse $PASSED; else git rev-parse $PASSED $FAILED; fi; }";
+        bench.write("step", &format!("{gh}\n{step}"));
         let commit = "git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m";
-        bench.shell(&format!("git init -q; for n in 1 2 3 4; do {commit} $n; git tag c$n; done; git update-ref refs/remotes/origin/main c1")).says(0, &[]);
-        for (branch, before, base) in [("topic", "c3", "c1"), ("main", "c2", "c2"), ("main", &"0".repeat(40), "c3")] {
-            let settings = format!(
-                "GITHUB_REF_NAME={branch} BEFORE={before} BRANCH=main FOLDER=. PARTS='3A 3B 3C 3D' RUNNER_TEMP=."
+        let history = format!("git init -q; for n in 1 2 3 4 5; do {commit} $n; git tag c$n; done; git checkout -q c4");
+        bench.shell(&history).says(0, &[]);
+        for (runs, base) in [
+            ("PASSED='c2 c3'", "c3"),
+            ("PASSED=c1 FAILED='c2 c3'", "c1"),
+            // This one is on another branch, or a forced push has removed it.
+            ("PASSED='c5 c2'", "c2"),
+            ("", "c3"),
+            ("FAILED='c3 c4'", "c2"),
+            ("FAILED='c1 c3'", "c1"),
+            ("PASSED=c1 GITHUB_EVENT_NAME=workflow_dispatch", "c4"),
+        ] {
+            bench
+                .shell(&format!("rm -f env; GITHUB_EVENT_NAME=push {runs} GITHUB_ENV=env RUNNER_TEMP=. bash -e step"))
+                .says(0, &[]);
+            assert_eq!(
+                read(&bench, "env"),
+                format!("BASE={}", bench.shell(&format!("git rev-parse --short {base}")).text()),
+                "{runs}"
             );
-            let base = bench.shell(&format!("git rev-parse --short {base}"));
-            bench.shell(&format!("{settings} bash -e step")).says(5, &[&format!("{readme} {} ", base.text().trim())]);
         }
+        // Without GitHub's answer, no other commit may stand in.
+        bench.shell("PASSED=unknown GITHUB_ENV=env RUNNER_TEMP=. bash -e step").says(128, &[]);
     }
 
     #[test]

@@ -19,7 +19,7 @@ fn known_failures_pass_and_others_do_not() {
     test(&bench, gate).says(0, &["the same as base.json"]);
     test(&bench, "--allow-known").says(2, &["--baseline"]);
     bench.becomes("silent");
-    test(&bench, gate).says(1, &["worse than base.json: runs without "]);
+    test(&bench, gate).says(1, &["The gate fails for 1 test", "worse than base.json"]);
     test(&bench, "--save-baseline base.json").says(1, &[]);
     let same_program = test(&bench, &format!("{gate} re-election"));
     same_program.says(1, &["does not allow a failure of the new test 2A/re-election", "the same as base.json"]);

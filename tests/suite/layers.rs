@@ -57,6 +57,7 @@ const WITHOUT_CIRCLES: &[&str] = &[
     "cluster/failure.rs",
     "cluster/faults.rs",
     "fact/",
+    "gate/",
     "memory/",
     "oracle/measured.rs",
     "oracle/shown.rs",

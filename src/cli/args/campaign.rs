@@ -186,6 +186,24 @@ pub(super) fn for_check(option: clap::Arg) -> clap::Arg {
     }
 }
 
+/// The same for `raftlab gate`.
+pub(super) fn for_gate(option: clap::Arg) -> clap::Arg {
+    match option.get_id().as_str() {
+        "names" => option.help(
+            "Parts, tests or files of your own, as for `raftlab test`. The default is all parts that you have started",
+        ),
+        "iterations" => {
+            option.help("Run each test N times on both sides. By default, short tests get more runs than long ones")
+        }
+        "against" => option.help("Compare with this revision, or with the last one before it that compiles"),
+        "with_x_tests" => for_check(option),
+        "search_budget" | "gate" => option.requires(clap::builder::Resettable::Reset),
+        "failed" | "until_failure" | "until_new" | "baseline" | "allow_known" | "save_baseline" | "time_budget"
+        | "fail_fast" | "no_fail_fast" | "max_fail" => option.hide(true),
+        _ => option,
+    }
+}
+
 #[derive(clap::Args)]
 pub(in crate::cli) struct WatchArgs {
     /// Parts, tests or files of your own, as for `raftlab test`. The default is `all`.

@@ -58,6 +58,11 @@ pub(super) enum Command {
     Check(Box<TestArgs>),
     /// Run tests many times.
     Test(Box<TestArgs>),
+    /// Fail if something has stopped working since the last commit with other code.
+    ///
+    /// Runs the parts that you have started with both versions. Old problems and unwritten code pass.
+    #[command(mut_args = campaign::for_gate)]
+    Gate(Box<TestArgs>),
     /// Test a solution whenever a file is saved, and show the first failure.
     Watch(Box<WatchArgs>),
     /// Show how raftlab builds and reads a Go solution, and why it cannot read something.

@@ -81,7 +81,7 @@ impl Program {
             Some((module, measurement)) => (module, Some(Arc::new(measurement))),
             None => (std::fs::read(&compiled.file)?, None),
         };
-        let mut fingerprint = listing.digest();
+        let mut fingerprint = listing.digest_of_files();
         fingerprint.bytes(format!("{:?}", (part, solution.year(), solution.has_processes())).as_bytes());
         Ok(Program {
             fingerprint,

@@ -2,6 +2,7 @@
 
 use colored::Colorize as _;
 
+use super::gate::GateChanges;
 use super::parts::Outline;
 use super::problem::Page;
 use crate::base::OrderBy as _;
@@ -22,6 +23,9 @@ use crate::verdict::{Status, Verdict};
 /// The rows of a small terminal, less one for the prompt.
 const ROWS: usize = 23;
 
+/// The rows for the line that follows the screen of a gate.
+const VERDICT_ROWS: usize = 2;
+
 /// Maximum number of problems that a line names.
 const NAMED: usize = 3;
 
@@ -39,6 +43,8 @@ enum Shortened {
 pub(crate) struct Answer<'a> {
     pub(crate) page: Page,
     pub(crate) outline: &'a Outline,
+    /// The result of a gate. It takes the place of the parts.
+    pub(crate) gate: Option<GateChanges<'a>>,
     pub(crate) summary: &'a Summary,
     pub(crate) verdict: &'a Verdict<'a>,
     /// Says why the check has only gone back to earlier problems, if it has. It then knows nothing about the parts.
@@ -63,9 +69,14 @@ impl Answer<'_> {
     /// Returns none if the evidence needs a shorter layout, and there is one.
     fn layout(&self, shortened: Shortened) -> Option<String> {
         let problems = &self.verdict.problems;
-        let mut top = match self.early_end {
-            Some(reason) => vec![wrap(reason, self.page.width, 2)],
-            None => self.outline.rows(self.summary, problems, self.page.width, shortened >= Shortened::Table),
+        let rows = if self.gate.is_some() { ROWS - VERDICT_ROWS } else { ROWS };
+        let mut top = match (self.gate, self.early_end) {
+            (Some(gate), _) => {
+                let reasons = if shortened >= Shortened::Table { 1 } else { NAMED };
+                gate.rows(self.verdict, reasons).iter().map(|row| wrap(row, self.page.width, 4)).collect()
+            }
+            (None, Some(reason)) => vec![wrap(reason, self.page.width, 2)],
+            (None, None) => self.outline.rows(self.summary, problems, self.page.width, shortened >= Shortened::Table),
         };
         if self.is_interrupted {
             top.insert(0, "Interrupted. These are the results so far:".yellow().to_string());
@@ -77,15 +88,23 @@ impl Answer<'_> {
             [top, notes, self.commands(problems, shortened)].map(|rows| rows.join("\n")).into();
         blocks.retain(|block| !block.is_empty());
         let has_gaps = shortened < Shortened::EmptyRows;
-        if !problems.is_empty() && !self.only_names_challenge() {
+        if self.shows_first_problem() {
             let taken: usize = blocks.iter().map(|block| block.lines().count() + usize::from(has_gaps)).sum();
-            if has_gaps && taken + self.page.rows_for_evidence(problems, self.summary) > ROWS {
+            if has_gaps && taken + self.page.rows_for_evidence(problems, self.summary) > rows {
                 return None;
             }
-            let first = self.page.problem(problems, 0, self.summary, ROWS.saturating_sub(taken));
+            let first = self.page.problem(problems, 0, self.summary, rows.saturating_sub(taken));
             blocks.insert(1, first.trim_end().to_owned());
         }
         Some(blocks.join(if has_gaps { "\n\n" } else { "\n" }))
+    }
+
+    fn shows_first_problem(&self) -> bool {
+        let Some(first) = self.verdict.problems.first() else { return false };
+        match self.gate {
+            Some(_) => first.is_regression() || self.verdict.status == Status::Unsupported,
+            None => !self.only_names_challenge(),
+        }
     }
 
     /// Returns whether the first problem only gets a line. Most students skip the optional challenges. Those who work on one
@@ -100,6 +119,13 @@ impl Answer<'_> {
     fn notes(&self, problems: &[Problem<'_>], named: usize) -> Vec<String> {
         let mut notes = self.notes.clone();
         let terms = &self.summary.terms;
+        if let Some(gate) = self.gate {
+            let others = gate.problems(self.verdict, usize::from(self.shows_first_problem()), terms);
+            let lists = gate.other_changes().into_iter().chain(others).filter(|(_, names)| !names.is_empty());
+            notes.extend(lists.map(|(title, names)| format!("{title} {}", first_names(names, named))));
+            notes.extend(self.blindness().filter(|_| self.has_passed(problems)));
+            return notes;
+        }
         if self.only_names_challenge() {
             let name = full_name(&self.verdict.changes.current[0].name, terms);
             notes.push(format!("A challenge that the course calls optional fails: {name}."));
@@ -189,10 +215,17 @@ impl Answer<'_> {
 
     /// Returns the rows with the next commands. They are never broken.
     fn commands(&self, problems: &[Problem<'_>], shortened: Shortened) -> Vec<String> {
+        if self.gate.is_some() && !self.shows_first_problem() {
+            let explains = format!("{}   {}", command("check", self.selection), "explain these problems".dimmed());
+            return Vec::from_iter((!problems.is_empty()).then_some(explains));
+        }
         let commands = self.commands_for_problems(problems, shortened);
         let longest = commands.iter().map(|(command, _)| command.chars().count()).max().unwrap_or_default();
         let row = |(command, effect): &(String, String)| format!("{command:longest$}   {}", effect.dimmed());
         let mut rows: Vec<String> = commands.iter().map(|command| row(command).trim_end().to_owned()).collect();
+        if self.gate.is_some() {
+            return rows;
+        }
         if self.solution_options.is_some()
             && self.verdict.all_changes().any(|one| matches!(one.change, Some(Change::Unconfirmed { .. })))
         {

@@ -1,5 +1,6 @@
 //! Annotations for GitHub. These are workflow commands on stdout, which GitHub's runner interprets.
 
+use crate::diagnosis::Problem;
 use crate::gate::Verdict;
 use crate::report::internal::Account;
 use crate::report::plain::clipped;
@@ -14,17 +15,25 @@ const SHOWN: usize = 10;
 const TEXT_MAX: usize = 1_500;
 
 /// Returns the annotations, one per line: one if the campaign is worse than its baseline, one with the first failure of each
-/// failed test, and one for each other problem. Errors that the gate allows are warnings. If there are too many errors, the
-/// last one says how many are missing.
+/// failed test, and one for each other problem. The problems that fail a gate come first, and its other errors are
+/// warnings. If there are too many errors, the last one says how many are missing.
 pub(crate) fn annotations(account: &Account<'_>) -> String {
-    let mut errors = Vec::from_iter(worse(account));
+    // `report` can compare the campaign of a failed gate with another baseline.
+    let has_failed = account.verdict.status != Status::Passed;
+    let (regressions, others): (Vec<_>, Vec<_>) =
+        account.problems(|_| true).into_iter().partition(|(problem, _)| has_failed && problem.is_regression());
+    let mut errors = Vec::new();
+    for (problem, text) in regressions.iter().take(SHOWN - 1) {
+        errors.push(of_problem("error", problem, text));
+    }
+    errors.extend(worse(account));
     if account.verdict.status == Status::NotCompiled {
         errors.extend(account.reason().map(|reason| error("build", reason)));
     }
     let remarks = account.summary.locations.vet().iter();
     let mut warnings: Vec<String> =
         remarks.map(|remark| annotation("warning", "go vet", Some(remark), &remark.says)).collect();
-    let counts_errors = !account.verdict.allows_errors;
+    let counts_errors = !account.verdict.allows_errors && regressions.is_empty();
     if counts_errors {
         errors.extend(account.failing().map(|test| failing(account, test)));
     }
@@ -33,20 +42,24 @@ pub(crate) fn annotations(account: &Account<'_>) -> String {
         errors.truncate(SHOWN - 1);
         errors.push(error(&format!("{more} more tests failed"), &format!("In all, {}.", verdict(account.summary))));
     }
-    for (problem, text) in account.problems(|_| true) {
+    for (problem, text) in others {
         let lead = problem.lead();
         let is_described = counts_errors && lead.result.run.outcome.finding() == Some(&lead.finding);
         if is_described {
             continue;
         }
-        let title = format!("{} in {}", lead.finding.rule, count(problem.runs().values().sum(), "run"));
         // A further error would not be shown at all.
         let is_error = problem.is_error && counts_errors && errors.len() < SHOWN;
         let (level, list) = if is_error { ("error", &mut errors) } else { ("warning", &mut warnings) };
-        list.push(annotation(level, &title, problem.locations().first(), &text));
+        list.push(of_problem(level, problem, &text));
     }
     warnings.truncate(SHOWN);
     errors.concat() + &warnings.concat()
+}
+
+fn of_problem(level: &str, problem: &Problem<'_>, text: &str) -> String {
+    let title = format!("{} in {}", problem.lead().finding.rule, count(problem.runs().values().sum(), "run"));
+    annotation(level, &title, problem.locations().first(), text)
 }
 
 fn worse(account: &Account<'_>) -> Option<String> {

@@ -124,7 +124,11 @@ fn status(account: &Account<'_>, test: &TestSummary) -> TestCaseStatus {
         return if test.played > 0 { TestCaseStatus::success() } else { skipped("no run has finished") };
     };
     // JUnit has no expected failures, and a CI server fails the job for any other.
-    if account.verdict.allows_errors { skipped(&format!("known problem; {}", message(account, test))) } else { failure }
+    if account.allows_errors_of(test) {
+        skipped(&format!("known problem; {}", message(account, test)))
+    } else {
+        failure
+    }
 }
 
 fn later_error(account: &Account<'_>, test: &TestSummary) -> Option<TestCaseStatus> {

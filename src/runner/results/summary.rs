@@ -46,6 +46,8 @@ pub(crate) struct Summary {
     /// The lines behind the findings that reports describe, as far as they are known.
     pub(crate) locations: Locations,
     pub(crate) symptoms: Symptoms,
+    /// The findings that have failed a gate, the clearest first. Their problems come before all others.
+    pub(crate) regressions: Vec<Regression>,
     /// The tests that `raftlab check` has left out, by their index.
     pub(crate) skipped: BTreeMap<usize, Skip>,
     /// The runs that Ctrl-C has stopped.
@@ -55,6 +57,15 @@ pub(crate) struct Summary {
     /// How the runs earn points, if they are those of a graded submission.
     #[cfg(feature = "grade")]
     pub(crate) scoring: Option<crate::runner::Scoring>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
+pub(crate) struct Regression {
+    /// The path of its test.
+    pub(crate) test: String,
+    pub(crate) iteration: u64,
+    /// Its place among the findings of that run.
+    pub(crate) finding: usize,
 }
 
 /// A run without a result.
@@ -132,6 +143,7 @@ impl Summary {
             obstacle: None,
             locations: Locations::default(),
             symptoms: Symptoms::default(),
+            regressions: Vec::new(),
             skipped: BTreeMap::new(),
             unfinished: Vec::new(),
             has_interrupted_runs: false,
@@ -145,6 +157,19 @@ impl Summary {
         let place = self.place_of(result);
         self.count(place, result);
         self.symptoms.add(place, result, result, 0);
+        self.show_regressions_of(result);
+    }
+
+    /// Makes a run that it contains the example of the regressions in that run.
+    pub(crate) fn show_regressions_of(&mut self, result: &RunResult) {
+        for (place, regression) in self.regressions.iter().enumerate() {
+            if regression.iteration == result.iteration
+                && regression.test == result.test.path()
+                && let Some(finding) = result.run.findings().nth(regression.finding)
+            {
+                self.symptoms.set_regression(place, result, finding);
+            }
+        }
     }
 
     /// Adds a run that Ctrl-C has stopped after an error. The campaign stays incomplete, even if this was its last run.

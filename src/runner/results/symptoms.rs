@@ -49,6 +49,8 @@ pub(crate) struct Symptom {
     /// The options of a library that all of its runs have drawn.
     common_options: Vec<String>,
     clarity: Clarity,
+    /// The place of its example among the regressions of a gate. Another run can have the same symptom for an old reason.
+    pub(crate) regression: Option<usize>,
     /// The first run that has ended with it, and in which it follows from nothing else.
     pub(crate) earliest: Option<(RunResult, Finding)>,
     /// The runs whose outcome it is.
@@ -160,9 +162,18 @@ impl Symptoms {
         self.0.get(&Kind::of(finding, result))
     }
 
+    pub(super) fn set_regression(&mut self, place: usize, result: &RunResult, finding: &Finding) {
+        let symptom = self.0.get_mut(&Kind::of(finding, result)).expect("the run has been added");
+        if symptom.regression.is_none_or(|clearest| place < clearest) {
+            symptom.regression = Some(place);
+            symptom.result = result.clone();
+            symptom.finding = finding.clone();
+        }
+    }
+
     /// Takes the earliest run of a symptom as its example, if only that one has lines. Ctrl-C leaves no time to find others.
     pub(super) fn prefer_located(&mut self, known: &Locations) {
-        for symptom in self.0.values_mut() {
+        for symptom in self.0.values_mut().filter(|symptom| symptom.regression.is_none()) {
             if let Some((result, finding)) = &symptom.earliest
                 && known.has_searched(result.seed, finding)
                 && !known.has_searched(symptom.result.seed, &symptom.finding)
@@ -230,6 +241,7 @@ impl Symptoms {
                 failed_tests: BTreeSet::new(),
                 parents: BTreeMap::new(),
                 clarity: clarity(),
+                regression: None,
                 common_options: options_of(finding).to_vec(),
                 earliest: None,
                 failures: BTreeMap::new(),
@@ -251,7 +263,7 @@ impl Symptoms {
             {
                 Group { cause, count: 1, tests: [test].into(), shortest: judged.clone() }.add_to(&mut symptom.failures);
             }
-            if clarity() < symptom.clarity {
+            if symptom.regression.is_none() && clarity() < symptom.clarity {
                 symptom.result = result.clone();
                 symptom.finding = finding.clone();
                 symptom.clarity = clarity();

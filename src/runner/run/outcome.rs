@@ -118,7 +118,7 @@ impl Finding {
     }
 
     /// Returns whether it is an error about something that has not happened.
-    pub(in crate::runner) fn is_standstill(&self) -> bool {
+    pub(crate) fn is_standstill(&self) -> bool {
         self.rule == DEADLOCK || self.is_about(Subject::Progress) && self.severity().is_error()
     }
 

@@ -60,6 +60,13 @@ impl Run {
         self.checks_met == Some(true) || is_longer && !self.findings().any(Finding::is_standstill)
     }
 
+    /// Returns whether it has had a restart or a snapshot, although no server has ever saved anything. A pass then means little:
+    /// for example, an empty state meets every limit on its size.
+    pub(crate) fn lacks_persistence(&self) -> bool {
+        let needs_saves = !self.shown.lacks_restarts || !self.shown.lacks_snapshots;
+        self.profile.has_course_interface && needs_saves && self.shown.lacks_saves()
+    }
+
     /// Returns the same run with one of its findings as the outcome.
     pub(crate) fn focused_on(&self, finding: &Finding) -> Run {
         if self.outcome.finding() == Some(finding) {

@@ -13,7 +13,7 @@ use crate::oracle::RuleSet;
 use crate::runner::campaign::CampaignSpec;
 use crate::runner::ending::Ending;
 use crate::runner::mode::Mode;
-use crate::runner::results::summary::Summary;
+use crate::runner::results::summary::{Regression, Summary};
 use crate::runner::slice::Slice;
 use crate::trace::Digest;
 
@@ -61,13 +61,15 @@ pub struct Manifest {
 }
 
 /// The further fields of `campaign.json`. Programs create a [`Manifest`] with all its fields, so that cannot get more.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Extension {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) mode: Option<Mode>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) has_failed_build: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) regressions: Vec<Regression>,
 }
 
 impl Extension {

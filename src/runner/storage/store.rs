@@ -251,7 +251,11 @@ impl Store {
 
     /// Stores what the verdict needs of a summary, and what its runs do not show.
     pub(crate) fn describe(&self, summary: &Summary) -> Result<(), StoreError> {
-        let extension = Extension { mode: Some(summary.mode), has_failed_build: summary.has_failed_build };
+        let extension = Extension {
+            mode: Some(summary.mode),
+            has_failed_build: summary.has_failed_build,
+            regressions: summary.regressions.clone(),
+        };
         if extension == extension_in(&self.folder) {
             Ok(())
         } else {
@@ -450,7 +454,8 @@ impl StoredCampaign {
     /// If the results cannot be read, or a complete line is not a valid result.
     pub(crate) fn read_progress(&self) -> Result<Progress, StoreError> {
         let mut progress = Progress::planned(&self.manifest);
-        let Extension { mode, has_failed_build } = extension_in(&self.folder);
+        let Extension { mode, has_failed_build, regressions } = extension_in(&self.folder);
+        progress.summary.regressions = regressions;
         progress.summary.mode = mode.unwrap_or_default();
         progress.summary.has_failed_build = has_failed_build;
         self.read_runs(|result| {

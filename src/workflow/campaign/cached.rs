@@ -6,7 +6,7 @@
 //! Each file has a checksum, a line with the solution's files that the servers have used, and then its content.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use super::builds::Builds;
@@ -30,10 +30,16 @@ pub(super) struct CachedResults {
 }
 
 impl CachedResults {
-    /// Returns none if it is unknown which build of raftlab this is.
-    pub(super) fn new(builds: Arc<Builds>, config: &RunConfig, seed: Seed, is_fresh: bool) -> Option<CachedResults> {
+    /// Returns none if it is unknown which build of raftlab this is. `work_tree` is the folder of the user's solution.
+    pub(super) fn new(
+        builds: Arc<Builds>,
+        config: &RunConfig,
+        seed: Seed,
+        work_tree: &Path,
+        is_fresh: bool,
+    ) -> Option<CachedResults> {
         // With the seed, no folder grows without end.
-        let settings = format!("{} {seed} {}", this_program()?, config.settings());
+        let settings = format!("{} {seed} {work_tree:?} {}", this_program()?, config.settings());
         Some(CachedResults { builds, settings, is_fresh, folders: Mutex::default() })
     }
 

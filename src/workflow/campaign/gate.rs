@@ -6,11 +6,14 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use super::against::OldCode;
+use super::doubts;
+use super::old_program::End;
 use super::plan::Plan;
-use crate::gate::{BaselineError, Collector, Comparison, Detailed, Thresholds, check, compare_detailed};
+use super::started::keep_started_parts;
+use crate::gate::{BaselineError, Collector, Comparison, Detailed, Examples, Thresholds, check, compare_detailed};
 use crate::oracle::RuleSet;
-use crate::runner::internal::{Manifest, NOT_WRITTEN, Rules, RunResult, StoredCampaign};
-use crate::sources::UsedFiles;
+use crate::runner::internal::{Manifest, NOT_WRITTEN, Rules, RunResult, StoredCampaign, Summary};
+use crate::sources::{Functions, UsedFiles};
 use crate::workflow::error::Failed;
 use crate::workflow::output;
 
@@ -25,8 +28,9 @@ pub(crate) struct Gate {
     baseline: Option<(Detailed, String)>,
     /// The revision of `--against`, until its runs have become the baseline.
     old_code: Option<OldCode>,
-    /// What the search of that revision has found.
-    remarks: Vec<String>,
+    /// Whether both sides are known to have the same code.
+    pub(crate) has_same_code: bool,
+    examples: Examples,
     allows_known: bool,
     thresholds: Thresholds,
     save: Option<PathBuf>,
@@ -38,14 +42,14 @@ pub(crate) struct Gate {
 impl Gate {
     /// Reads the baseline and the thresholds, so that errors are reported before any run is played. Returns none if
     /// there is nothing to compare or save.
-    pub(crate) fn open(plan: &Plan, manifest: &Manifest) -> Result<Option<Gate>, Failed> {
-        let args = &plan.output.gate;
-        if args.against.is_some() && plan.subject.sources().is_none() {
+    pub(crate) fn open(plan: &mut Plan) -> Result<Option<Gate>, Failed> {
+        let args = plan.output.gate.clone();
+        if args.has_commit() && plan.subject.sources().is_none() {
             return Err(Failed::usage(
-                "--against needs the sources of a solution: run it in your crate or in your labs in Go, or use --baseline",
+                "a comparison with a commit needs the sources of a solution: run it in your crate or in your labs in Go, or use `raftlab test --baseline`",
             ));
         }
-        if args.baseline.is_none() && args.against.is_none() && args.save_baseline.is_none() {
+        if args.baseline.is_none() && !args.has_commit() && args.save_baseline.is_none() {
             return Ok(None);
         }
         let thresholds = thresholds(args.gate.as_deref())?;
@@ -55,7 +59,7 @@ impl Gate {
             if has_sampled_steps(path) {
                 read.forget_wrong_steps();
             }
-            check(&read.baseline.manifest, manifest, [&name, HERE]).map_err(Failed::usage)?;
+            check(&read.baseline.manifest, &plan.manifest(), [&name, HERE]).map_err(Failed::usage)?;
             baseline = Some((read, name));
         }
         if let Some(path) = &args.save_baseline {
@@ -67,26 +71,39 @@ impl Gate {
                 Failed::usage(format!("--save-baseline cannot create the folder {}: {error}", folder.display()))
             })?;
         }
+        let old_code = if args.has_commit() { OldCode::open(plan)? } else { None };
+        if args.chooses_parts {
+            keep_started_parts(plan, old_code.as_ref())?;
+        }
         Ok(Some(Gate {
             baseline,
-            old_code: args.against.as_ref().map(|revision| OldCode::open(revision, plan)).transpose()?.flatten(),
-            remarks: Vec::new(),
+            old_code,
+            has_same_code: false,
+            examples: Examples::default(),
             allows_known: args.allows_known(),
             thresholds,
             save: args.save_baseline.clone(),
-            played: Collector::new(manifest.clone()),
+            played: Collector::new(plan.manifest()),
             is_unwritten: None,
         }))
     }
 
     pub(crate) fn add(&mut self, result: &RunResult) {
         self.played.add_run(result);
+        if self.allows_known {
+            self.examples.add(result);
+        }
         let ends_unwritten = result.run.outcome.finding().is_some_and(|finding| finding.rule == NOT_WRITTEN);
         self.is_unwritten = Some(self.is_unwritten.unwrap_or(true) && ends_unwritten);
     }
 
-    /// Plays the runs of the revision of `--against`, and searches it for the problems that only the campaign has.
-    fn run_old_code(&mut self, plan: &Plan, interrupted: &Arc<AtomicBool>) -> Result<(), Failed> {
+    /// Plays the runs of the revision of `--against`, and further ones of both sides where they differ.
+    fn run_old_code(
+        &mut self,
+        plan: &Plan,
+        played: &mut Detailed,
+        interrupted: &Arc<AtomicBool>,
+    ) -> Result<(), Failed> {
         let Some(old) = self.old_code.take() else { return Ok(()) };
         // Go refuses an empty solution before its first run.
         if self.is_unwritten == Some(true) && !plan.subject.is_in_go() {
@@ -96,64 +113,69 @@ impl Gate {
             ));
             return Ok(());
         }
-        let played = self.detailed(plan);
-        if old.has_code(&played.program.code) {
-            self.remarks.push(format!("{} has the same code, so it has the same runs", old.revision));
-            self.baseline = Some((played, old.revision));
-            return Ok(());
+        let Some(mut baseline) = old.run(plan, &self.played, interrupted)? else { return Ok(()) };
+        if doubts::settle(plan, &old, [&mut baseline, played], &self.thresholds, interrupted)? != End::Interrupted {
+            self.has_same_code = old.has_same_code(plan);
+            self.baseline = Some((baseline, old.revision));
         }
-        let Some(mut baseline) = old.run(plan, interrupted)? else { return Ok(()) };
-        let first = compare_detailed([&baseline, &played], [&old.revision, HERE], &self.thresholds, true);
-        let new = first.map_err(Failed::usage)?.new_problems();
-        let Some(remarks) = old.search(plan, new, &played, &mut baseline, interrupted)? else { return Ok(()) };
-        self.remarks = remarks;
-        self.baseline = Some((baseline, old.revision));
         Ok(())
     }
 
     fn detailed(&self, plan: &Plan) -> Detailed {
         let mut played = self.played.detailed();
         played.baseline = played.baseline.ended();
-        if plan.subject.is_in_go() && plan.subject.used_files() == UsedFiles::default() {
-            played.program.code = plan.subject.code(&plan.selection.tests).programs.into_values().collect();
+        if plan.subject.is_in_go() {
+            let code = plan.subject.code(&plan.selection.tests);
+            played.program.functions = code.bodies;
+            if plan.subject.used_files() == UsedFiles::default() {
+                played.program.code = code.programs.into_values().collect();
+            }
         }
         played
     }
 
-    /// Compares and saves the campaign, whose program has the `known` findings. Does neither if the campaign is incomplete,
-    /// because the missing runs could be those that have become worse.
-    pub(crate) fn close(
-        mut self,
+    /// Compares the campaign, and marks its regressions in the summary. It does not compare an incomplete one, because the
+    /// missing runs could be those that have become worse.
+    pub(crate) fn compare(
+        &mut self,
         plan: &Plan,
-        known: BTreeSet<String>,
-        is_incomplete: bool,
+        summary: &mut Summary,
         interrupted: &Arc<AtomicBool>,
     ) -> Result<Option<Comparison>, Failed> {
-        if is_incomplete {
-            self.not_done();
+        if summary.is_incomplete() {
+            if let Some((_, name)) = &self.baseline {
+                output::warning(&format!("not compared with {name}: the campaign is incomplete"));
+            }
             return Ok(None);
         }
-        self.run_old_code(plan, interrupted)?;
         let mut played = self.detailed(plan);
-        played.program.known_problems = known;
-        let mut comparison = None;
-        if let Some((baseline, name)) = &self.baseline {
-            let compared = compare_detailed([baseline, &played], [name, HERE], &self.thresholds, self.allows_known);
-            comparison.insert(compared.map_err(Failed::usage)?).remarks.extend(self.remarks);
+        self.run_old_code(plan, &mut played, interrupted)?;
+        let Some((baseline, name)) = &self.baseline else { return Ok(None) };
+        let compared = compare_detailed([baseline, &played], [name, HERE], &self.thresholds, self.allows_known);
+        let mut comparison = compared.map_err(Failed::usage)?;
+        // A crate can also depend on other files.
+        self.has_same_code &= comparison.identical() == comparison.pairs();
+        if self.has_same_code {
+            comparison.remarks.push(format!("{name} has the same code, so it has the same runs"));
         }
-        if let Some(path) = &self.save {
-            save(&played, path)?;
-        }
-        Ok(comparison)
+        self.has_same_code |= baseline.program.has_code_of(&played.program);
+        self.examples.mark_regressions(&comparison, summary);
+        Ok(Some(comparison))
     }
 
-    fn not_done(&self) {
-        if let Some((_, name)) = &self.baseline {
-            output::warning(&format!("not compared with {name}: the campaign is incomplete"));
-        }
-        if let Some(path) = &self.save {
+    /// Saves a complete campaign if the user has asked for that. Its program has the `known` findings.
+    pub(crate) fn save(&self, plan: &Plan, summary: &Summary, known: BTreeSet<String>) -> Result<(), Failed> {
+        let Some(path) = &self.save else { return Ok(()) };
+        if summary.is_incomplete() {
             output::warning(&format!("{} is not written: the campaign is incomplete", path.display()));
+            return Ok(());
         }
+        let mut played = self.detailed(plan);
+        played.program.known_problems = known;
+        if played.named_functions().next().is_none() {
+            played.program.functions = Functions::default();
+        }
+        save(&played, path)
     }
 }
 

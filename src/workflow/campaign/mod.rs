@@ -19,6 +19,7 @@
 //! | `experiment` | Its failed tests of services, with the reference Raft |
 //! | `gate`, `against` | Its baseline; the runs of another commit as a baseline |
 //! | `old_program` | Builds that commit, and plays its runs |
+//! | `started`, `doubts`, `round` | The further runs of a gate: those that choose its parts, and those that confirm a difference |
 
 pub(crate) mod again;
 mod against;
@@ -27,6 +28,7 @@ pub(crate) mod builds;
 #[cfg(feature = "go")]
 mod cached;
 mod deviations;
+mod doubts;
 pub(crate) mod estimate;
 pub(crate) mod experiment;
 pub(crate) mod gate;
@@ -40,6 +42,8 @@ pub(crate) mod plan;
 pub(crate) mod probed;
 pub(crate) mod results;
 pub(crate) mod revisit;
+mod round;
 pub(crate) mod solution;
+mod started;
 pub(crate) mod steps;
 pub(crate) mod subject;

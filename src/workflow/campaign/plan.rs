@@ -41,6 +41,8 @@ pub(crate) struct Selection {
     pub(crate) labs: Services,
     pub(crate) rules: Rules,
     pub(crate) tests: Vec<Planned>,
+    /// The tests that are left out, because the solution has no code for them.
+    pub(crate) not_started: Vec<Arc<Test>>,
     /// The paths of the X tests that come with the named parts.
     pub(crate) added: Vec<String>,
     /// The arguments that select the same tests, solution and rules, without a version of Go that the user has not typed.
@@ -149,6 +151,8 @@ pub(crate) enum Screen {
     Summary,
     /// With these parts, the first problem, and the next commands.
     Answer(Outline),
+    /// With what has become worse or better, the first new problem, and the next commands.
+    Gate,
 }
 
 impl Selection {
@@ -166,6 +170,12 @@ impl Schedule {
 }
 
 impl Output {
+    pub(crate) fn say(&self, text: &str) {
+        if !self.quiet {
+            output::say(text);
+        }
+    }
+
     pub(crate) fn has_answer(&self) -> bool {
         matches!(self.screen, Screen::Answer(_))
     }
@@ -203,7 +213,7 @@ impl Plan {
 
     pub(super) fn cache_of(&self, subject: &Subject) -> Option<Arc<dyn Cache>> {
         let caching = Some(self.storage.caching).filter(|caching| *caching != Caching::Off)?;
-        subject.cache(&self.config_of(subject), self.schedule.seed, caching == Caching::Replaces)
+        subject.cache(&self.config_of(subject), self.schedule.seed, &self.subject, caching == Caching::Replaces)
     }
 
     pub(crate) fn campaign(&self) -> CampaignSpec {

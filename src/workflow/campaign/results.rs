@@ -81,6 +81,11 @@ impl Results {
         stored.map_err(|error| format!("cannot save why the campaign ended: {error}"))
     }
 
+    pub(crate) fn set_regressions(&self, summary: &Summary) -> Result<(), String> {
+        let Some(store) = &self.store else { return Ok(()) };
+        store.describe(summary).map_err(|error| format!("cannot store which problems are new: {error}"))
+    }
+
     pub(crate) fn add_locations(&self, summary: &Summary) -> Result<(), String> {
         let Some(store) = &self.store else { return Ok(()) };
         let added = store.add_locations(&summary.locations);

@@ -66,11 +66,11 @@ impl Campaign {
         plan.build(&Vec::from_iter(
             revisit.as_ref().map(|revisit| plan.selection.tests[revisit.first_test()].test.clone()),
         ))?;
-        // The name of a library is only known once it is built.
-        let manifest = plan.manifest();
         plan.cache = plan.cache_of(&plan.subject);
         // A wrong baseline must not leave an empty folder behind.
-        let gate = Gate::open(&plan, &manifest)?;
+        let gate = Gate::open(&mut plan)?;
+        // The name of a library is only known once it is built, and a gate can leave out tests.
+        let manifest = plan.manifest();
         plan.reserve_folder().map_err(|error| cannot_trace(&plan, &error))?;
         let is_continued = plan.storage.traces.folder.join(MANIFEST).exists();
         let traces = TraceFolder::create(plan.storage.traces.clone()).map_err(|error| cannot_trace(&plan, &error))?;

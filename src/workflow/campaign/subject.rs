@@ -348,6 +348,10 @@ impl Subject {
         state.is_some_and(|(_, is_started)| !is_started || !solution.has(lab))
     }
 
+    pub(crate) fn has_code_for(&self, test: &Test) -> bool {
+        self.has_service_of(test) && !self.has_not_started(test) && !self.lacks_snapshots_for(test)
+    }
+
     /// Returns the error for a question about an implementation whose statements raftlab cannot record.
     pub(crate) fn without_probes(&self) -> Failed {
         Failed::usage(format!(
@@ -542,7 +546,7 @@ impl Subject {
         None
     }
 
-    pub(crate) fn cache(&self, _: &RunConfig, _: Seed, _: bool) -> Option<Arc<dyn Cache>> {
+    pub(crate) fn cache(&self, _: &RunConfig, _: Seed, _: &Subject, _: bool) -> Option<Arc<dyn Cache>> {
         None
     }
 
@@ -626,9 +630,16 @@ impl Subject {
     }
 
     /// Returns the cache for the results of a campaign. With `is_fresh`, it is only written. There is none for Rust, whose code can
-    /// read anything.
-    pub(crate) fn cache(&self, config: &RunConfig, seed: Seed, is_fresh: bool) -> Option<Arc<dyn Cache>> {
-        Some(Arc::new(super::cached::CachedResults::new(self.builds.clone()?, config, seed, is_fresh)?))
+    /// read anything. A commit shares the results of its `work_tree`, so each gate finds those of the one before.
+    pub(crate) fn cache(
+        &self,
+        config: &RunConfig,
+        seed: Seed,
+        work_tree: &Subject,
+        is_fresh: bool,
+    ) -> Option<Arc<dyn Cache>> {
+        let folder = dunce::canonicalize(Path::new(".").join(work_tree.go_root()?)).ok()?;
+        Some(Arc::new(super::cached::CachedResults::new(self.builds.clone()?, config, seed, &folder, is_fresh)?))
     }
 
     /// Returns the folder with the packages of a solution in Go.

@@ -9,29 +9,89 @@ use super::cache::{self, Lease};
 use crate::owned;
 use crate::workflow::error::Failed;
 
+/// Maximum number of commits among which a gate chooses.
+const CANDIDATES: usize = 30;
+
+/// Maximum number of characters that are shown of the title of a commit.
+const TITLE: usize = 72;
+
+/// The files that make a commit a candidate.
+const SOURCES: [&str; 5] = ["*.go", "*go.mod", "*.rs", "*.toml", "*Cargo.lock"];
+
+const DEEPEN: &str = "Run `git fetch --unshallow`, or give GitHub's checkout step `fetch-depth: 0`";
+
 pub(crate) struct Checkout {
     /// The folder that corresponds to the one in the work tree. The commit need not have it.
     pub(crate) folder: PathBuf,
     /// The folder with all files of the commit.
     pub(crate) top: PathBuf,
+    /// The folder that corresponds to `top`.
+    pub(crate) work_tree: PathBuf,
     _lease: Lease,
 }
 
 /// Returns a `folder` of a work tree as a revision has it.
 pub(crate) fn check_out(revision: &str, folder: &Path) -> Result<Checkout, Failed> {
-    let wrong = |reason: String| Failed::usage(format!("--against {revision}: {reason}"));
-    let top = git(folder, &["rev-parse", "--show-toplevel"], None).map_err(|error| {
-        wrong(format!("cannot open a Git repository around {}: {error}. Without Git, use --baseline", folder.display()))
-    })?;
-    let top = Path::new(&top);
-    let commit = commit_of(revision, top).ok_or_else(|| wrong(why_missing(revision, top)))?;
+    let top = &top_of(folder)?;
+    let commit = named_commit(revision, top)?;
     let entry = cache::folder().join(super::hash_of(commit.as_bytes()));
     let lease = Lease::take(&entry)?;
     let cannot =
         |error| Failed::trouble(format!("cannot copy the files of {revision} to {}: {error}", entry.display()));
     let files = export(&commit, top, &entry).map_err(cannot)?;
     let below = git(folder, &["rev-parse", "--show-prefix"], None).map_err(cannot)?;
-    Ok(Checkout { folder: files.join(below), top: files, _lease: lease })
+    Ok(Checkout { folder: files.join(below), top: files, work_tree: top.to_owned(), _lease: lease })
+}
+
+/// Returns `start` or `HEAD`, and then the commits before it that have changed code. Each has a name and a title.
+pub(crate) fn commits_from(start: Option<&str>, folder: &Path) -> Result<Vec<(String, String)>, Failed> {
+    let top = top_of(folder)?;
+    let newest = match start {
+        Some(revision) => named_commit(revision, &top)?,
+        None => commit_of("HEAD", &top)
+            .ok_or_else(|| Failed::usage("there is no commit to compare with; commit your code first"))?,
+    };
+    let mut commits = Vec::new();
+    for (most, files) in [(1, &[][..]), (CANDIDATES, &SOURCES)] {
+        let most = format!("--max-count={most}");
+        let arguments = [&["rev-list", "--oneline", "--first-parent", &most, &newest, "--"], files].concat();
+        let list = git(&top, &arguments, None)
+            .map_err(|error| Failed::trouble(format!("cannot list the commits: {error}")))?;
+        for (hash, title) in list.lines().map(|line| line.split_once(' ').unwrap_or((line, ""))) {
+            commits.push((hash.to_owned(), title.chars().take(TITLE).collect()));
+        }
+    }
+    commits.dedup();
+    if let Some((first, start)) = commits.first_mut().zip(start) {
+        start.clone_into(&mut first.0);
+    }
+    Ok(commits)
+}
+
+/// Fails in a shallow clone. Otherwise, CI would compare each commit with itself there.
+pub(crate) fn check_whole_history(folder: &Path) -> Result<(), Failed> {
+    if is_shallow(folder) {
+        return Err(Failed::usage(format!("this is a shallow clone, and it lacks a commit to compare with. {DEEPEN}")));
+    }
+    Ok(())
+}
+
+fn is_shallow(folder: &Path) -> bool {
+    git(folder, &["rev-parse", "--is-shallow-repository"], None).is_ok_and(|answer| answer == "true")
+}
+
+fn top_of(folder: &Path) -> Result<PathBuf, Failed> {
+    git(folder, &["rev-parse", "--show-toplevel"], None).map(PathBuf::from).map_err(|error| {
+        let folder = folder.display();
+        Failed::usage(format!(
+            "cannot open a Git repository around {folder}: {error}. Without Git, use `raftlab test --baseline`"
+        ))
+    })
+}
+
+fn named_commit(revision: &str, top: &Path) -> Result<String, Failed> {
+    commit_of(revision, top)
+        .ok_or_else(|| Failed::usage(format!("--against {revision}: {}", why_missing(revision, top))))
 }
 
 fn commit_of(revision: &str, top: &Path) -> Option<String> {
@@ -42,12 +102,15 @@ fn why_missing(revision: &str, top: &Path) -> String {
     if commit_of(&format!("origin/{revision}"), top).is_some() {
         return format!("this clone has no such branch of its own; use `--against origin/{revision}`");
     }
-    if git(top, &["rev-parse", "--is-shallow-repository"], None).is_ok_and(|answer| answer == "true") {
-        return "this is a shallow clone, and it lacks that revision. Run `git fetch --unshallow`, or give GitHub's \
-                checkout step `fetch-depth: 0`"
+    if revision == "main" && commit_of("master", top).is_some() {
+        return "the repository has no such revision; use `--against master`, or let `raftlab gate` choose one"
             .to_owned();
     }
-    "the repository has no such revision. `git branch --all` and `git log --oneline` list those that it has".to_owned()
+    if is_shallow(top) {
+        return format!("this is a shallow clone, and it lacks that revision. {DEEPEN}");
+    }
+    "the repository has no such revision. `git log --oneline --all` lists them, and `raftlab gate` chooses one"
+        .to_owned()
 }
 
 /// Returns the folder in `entry` with all files of a commit. It only gets its name once it is complete.

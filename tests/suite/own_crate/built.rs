@@ -207,10 +207,12 @@ fn watch_follows_the_saves() {
 fn workflow_of(own: &Crate) -> String {
     let text = fs::read_to_string(own.path(".github/workflows/gate.yml")).unwrap();
     let workflow = &Yaml::load_from_str(&text).unwrap()[0];
-    let mut script = "FOLDER=. PARTS=initial-election ITERATIONS=2 BRANCH=main GITHUB_REF_NAME=main\n".to_owned();
-    script += "RUNNER_TEMP=$(mktemp -d ../run-XXXX); GITHUB_OUTPUT=$RUNNER_TEMP/output\n";
+    let mut script = "FOLDER=. PARTS='initial-election -n 2' GITHUB_EVENT_NAME=push; gh() { :; }\n".to_owned();
+    script += "RUNNER_TEMP=$(mktemp -d ../run-XXXX); GITHUB_OUTPUT=$RUNNER_TEMP/output GITHUB_ENV=$RUNNER_TEMP/env\n";
     let steps = workflow["jobs"]["gate"]["steps"].as_sequence().unwrap();
-    script.extend(steps.iter().filter_map(|step| step.as_mapping_get("run")?.as_str()));
+    for step in steps.iter().filter_map(|step| step.as_mapping_get("run")?.as_str()) {
+        script += &format!("{step}. $GITHUB_ENV\n");
+    }
     script
 }
 
@@ -242,16 +244,17 @@ fn workflow_only_fails_after_a_regression_and_compiles_raftlab_once() {
 
     fs::write(own.path("../rustc"), "#!/bin/sh\necho \"$CARGO_PKG_NAME\" >>\"$0.log\"; exec \"$@\"").unwrap();
     let gate = "chmod +x ../rustc && RUSTC_WRAPPER=$PWD/../rustc raftlab test initial-election -n 2 --against main";
-    own.types(gate).says(0, &["main has these problems, too"]);
+    own.types(gate).says(0, &["The gate passes, but 1 error remains. Both sides are the same program"]);
     assert_eq!(fs::read_to_string(own.path("../rustc.log")).unwrap().trim(), "pushed");
 
     undo(&own, FAST_HEARTBEATS);
-    for (mistake, reason) in
-        [(DOES_NOT_COMPILE, "does not compile"), ([RAFT, WINS, "std::process::exit(0);"], "crashes")]
-    {
+    for (mistake, reason) in [
+        (DOES_NOT_COMPILE, ", which does not compile"),
+        ([RAFT, WINS, "std::process::exit(0);"], "crashes, so nothing is compared, and every error counts"),
+    ] {
         edit(&own, mistake);
         own.types(COMMIT).says(0, &[]);
         undo(&own, mistake);
-        push().says(0, &[&format!("{reason}, so nothing is compared, and every error counts")]);
+        push().says(0, &[reason]);
     }
 }

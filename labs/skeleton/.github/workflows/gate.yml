@@ -1,23 +1,25 @@
-# Fails a push that adds a problem to this crate, or makes a figure worse. Its pull request shows the same result.
+# Fails a push that breaks something in this crate, or makes a figure worse. Its pull request shows the same result.
 #
-# A branch is compared with the commit at which it has left the default branch. That branch itself is compared with its last
-# push. On your machine, this does the same:
+# Each push is compared with the last commit before it that has passed. So the gate fails until you repair a regression. To
+# accept one instead, choose this workflow in the tab Actions, and press "Run workflow".
 #
-#     raftlab test 2A 2B 2C 2D --with-x-tests -n 20 --against main
+# On your machine, `raftlab gate` checks your last change.
 name: gate
 
 on:
   push:
     branches: ["**"]
+  workflow_dispatch:
 
 permissions:
+  actions: read
   contents: read
 
 env:
   # The folder of the crate. GitHub only finds this file in .github/workflows at the top of the repository.
   FOLDER: .
-  PARTS: 2A 2B 2C 2D
-  ITERATIONS: "20"
+  # Empty for all parts that you have started, or names such as "2A 2B".
+  PARTS: ""
   # Only if Cargo.toml names a folder of your machine for raftlab: set its Git URL and its commit.
   RAFTLAB: ""
   RAFTLAB_COMMIT: ""
@@ -30,6 +32,22 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
+      - name: Find the last commit that has passed
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          list=(run list --workflow "$GITHUB_WORKFLOW" --limit 1000 --json headSha --jq '.[].headSha')
+          gh "${list[@]}" --status success >"$RUNNER_TEMP/passed"
+          git rev-list --first-parent HEAD >"$RUNNER_TEMP/history"
+          if [ "$GITHUB_EVENT_NAME" = workflow_dispatch ]; then
+            base=HEAD
+          elif ! base=$(grep -m 1 -Fxf "$RUNNER_TEMP/passed" "$RUNNER_TEMP/history"); then
+            # Until a push passes, all are compared with the commit before the first one.
+            gh "${list[@]}" >"$RUNNER_TEMP/tested"
+            first=$(grep -Fxf "$RUNNER_TEMP/tested" "$RUNNER_TEMP/history" | tail -n 1)
+            base=$(git rev-parse -q --verify "${first:-HEAD}~" || echo "${first:-HEAD}")
+          fi
+          echo "BASE=$(git rev-parse --short "$base")" >>"$GITHUB_ENV"
       - name: Note the version of Rust
         id: rust
         run: |
@@ -62,20 +80,10 @@ jobs:
             ${{ env.FOLDER }}/target
       # The crate's program has raftlab's commands, so raftlab needs no installation.
       - name: Compare with the earlier code
-        env:
-          BRANCH: ${{ github.event.repository.default_branch }}
-          BEFORE: ${{ github.event.before }}
         run: |
           cd "$FOLDER"
-          if [ "$GITHUB_REF_NAME" != "$BRANCH" ]; then
-            base=$(git merge-base "origin/$BRANCH" HEAD)
-          else
-            # After the first push, or a forced one, the clone lacks the commit before it.
-            base=$(git rev-parse -q --verify "$BEFORE^{commit}" || git rev-parse -q --verify HEAD~ || git rev-parse HEAD)
-          fi
           read -ra parts <<<"$PARTS"
-          cargo run --release -- test "${parts[@]}" --with-x-tests -n "$ITERATIONS" --against "$(git rev-parse --short "$base")" \
-            --traces failed --out "$RUNNER_TEMP/campaign" --github
+          cargo run --release -- gate "${parts[@]}" --against "$BASE" --traces failed --out "$RUNNER_TEMP/campaign" --github
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

@@ -1,11 +1,13 @@
 //! Builds another commit of a solution, and finds out which tests it can run.
 
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use super::local::{self, End};
 use super::remote;
-use crate::runner::internal::{CampaignSpec, Listener, Planned};
+use crate::owned::files_below;
+use crate::runner::internal::{CampaignSpec, Listener};
 use crate::workflow::campaign::plan::Plan;
 use crate::workflow::campaign::subject::Subject;
 use crate::workflow::cargo::find::uses_raftlab;
@@ -17,24 +19,41 @@ use crate::workflow::options::SubjectArgs;
 use crate::workflow::output;
 
 const NO_SOLUTION: &str = "has no solution in this folder";
-const NOT_STARTED: &str = "has not started these labs";
-const NOT_COMPILED: &str = "does not compile";
 
 pub(crate) enum OldProgram {
     Go(Box<Subject>),
     Rust(BuiltRevision),
 }
 
+/// The paths of the campaign's tests. The commit has not started the labs of those that neither list has.
+#[derive(Default)]
+pub(crate) struct OldTests {
+    pub(crate) ready: Vec<String>,
+    pub(crate) not_compiled: Vec<String>,
+}
+
+/// What a commit must have, because another one can be taken instead.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Wanted {
+    Any,
+    /// All its labs compile.
+    Compiling,
+    /// They also differ from the work tree.
+    OtherCode,
+}
+
 pub(crate) enum Built {
-    /// With the tests of the campaign that it can run.
-    Ready(OldProgram, Vec<Planned>),
-    /// It can run none, for this reason.
+    Ready(OldProgram, OldTests),
+    SameCode,
+    NotCompiled,
+    /// It can run no test, for this reason.
     Useless(&'static str),
 }
 
 impl OldProgram {
-    pub(crate) fn build(revision: &str, checkout: &Checkout, plan: &Plan) -> Result<Built, Failed> {
-        if plan.subject.is_in_go() { build_go(revision, checkout, plan) } else { build_rust(revision, checkout, plan) }
+    pub(crate) fn build(revision: &str, checkout: &Checkout, plan: &Plan, wanted: Wanted) -> Result<Built, Failed> {
+        let build = if plan.subject.is_in_go() { build_go } else { build_rust };
+        build(revision, checkout, plan, wanted)
     }
 
     pub(crate) fn in_go(&self) -> Option<&Subject> {
@@ -60,59 +79,79 @@ impl OldProgram {
     }
 }
 
-fn build_go(revision: &str, checkout: &Checkout, plan: &Plan) -> Result<Built, Failed> {
+fn build_go(revision: &str, checkout: &Checkout, plan: &Plan, wanted: Wanted) -> Result<Built, Failed> {
     let Some(mut subject) = plan.subject.version_in(&checkout.folder) else { return Ok(Built::Useless(NO_SOLUTION)) };
-    let mut tests = plan.selection.tests.clone();
-    tests.retain(|Planned { test, .. }| {
-        subject.has_service_of(test) && !subject.has_not_started(test) && !subject.lacks_snapshots_for(test)
-    });
-    if tests.is_empty() {
-        return Ok(Built::Useless(NOT_STARTED));
+    if let Some(test) = plan.selection.not_started.iter().find(|test| subject.has_code_for(test)) {
+        let part = &test.info.part;
+        let message =
+            format!("{revision} has code for {part}, but that is gone now. Restore it, or name only the other parts");
+        return Err(Failed { exit: Exit::Failed, message });
     }
-    announce(revision, plan);
-    let all: Vec<_> = tests.iter().map(|planned| planned.test.clone()).collect();
-    subject.prepare(&all, &mut SubjectArgs::default(), plan.schedule.jobs)?;
-    tests.retain(|planned| subject.build(&planned.test).is_ok());
+    let mut started = Vec::from_iter(plan.selection.tests.iter().map(|planned| planned.test.clone()));
+    started.retain(|test| subject.has_code_for(test));
+    if started.is_empty() {
+        return Ok(Built::Ready(OldProgram::Go(Box::new(subject)), OldTests::default()));
+    }
+    subject.prepare(&started, &mut SubjectArgs::default(), plan.schedule.jobs)?;
+    let programs = |side: &Subject| side.code(&plan.selection.tests).programs;
+    if wanted == Wanted::OtherCode && programs(&subject) == programs(&plan.subject) {
+        return Ok(Built::SameCode);
+    }
+    plan.output.say(&format!("building {revision}"));
+    let mut tests = OldTests::default();
+    for test in started {
+        let list = if subject.build(&test).is_ok() { &mut tests.ready } else { &mut tests.not_compiled };
+        list.push(test.path());
+    }
     if let Some(failed) = subject.failed_build() {
-        excuse(revision, failed)?;
-    }
-    if tests.is_empty() {
-        return Ok(Built::Useless(NOT_COMPILED));
+        excuse(revision, failed, wanted)?;
+        if tests.ready.is_empty() || wanted != Wanted::Any {
+            return Ok(Built::NotCompiled);
+        }
     }
     Ok(Built::Ready(OldProgram::Go(Box::new(subject)), tests))
 }
 
-fn build_rust(revision: &str, checkout: &Checkout, plan: &Plan) -> Result<Built, Failed> {
+fn build_rust(revision: &str, checkout: &Checkout, plan: &Plan, wanted: Wanted) -> Result<Built, Failed> {
     if !uses_raftlab(&checkout.folder) {
         return Ok(Built::Useless(NO_SOLUTION));
     }
-    announce(revision, plan);
+    if wanted == Wanted::OtherCode && has_same_crate(checkout) {
+        return Ok(Built::SameCode);
+    }
+    plan.output.say(&format!("building {revision}"));
     let current = Crate::open(&plan.subject.sources().expect("the gate has checked that there are sources"))?;
     let built = match revision::build(&current, checkout) {
         Ok(built) => built,
         Err(failed) => {
-            excuse(revision, failed)?;
-            return Ok(Built::Useless(NOT_COMPILED));
+            excuse(revision, failed, wanted)?;
+            return Ok(Built::NotCompiled);
         }
     };
-    let tests = remote::tests_of(&built.program, plan)?;
-    if tests.is_empty() {
+    let ready = remote::tests_of(&built.program, plan)?;
+    if ready.is_empty() {
         return Ok(Built::Useless("cannot run these tests"));
     }
-    Ok(Built::Ready(OldProgram::Rust(built), tests))
+    Ok(Built::Ready(OldProgram::Rust(built), OldTests { ready, not_compiled: Vec::new() }))
 }
 
-fn announce(revision: &str, plan: &Plan) {
-    if !plan.output.quiet {
-        output::say(&format!("building {revision}"));
-    }
+/// Returns whether the work tree has the sources and the manifests of a commit. A further file only matters if they name it.
+pub(crate) fn has_same_crate(checkout: &Checkout) -> bool {
+    let is_source =
+        |name: &&PathBuf| name.extension().is_some_and(|ending| ending == "rs" || ending == "toml" || ending == "lock");
+    // A link can lead to a device that never ends.
+    let read = |file: PathBuf| file.is_file().then(|| std::fs::read(file).ok());
+    let is_same = |name: &PathBuf| read(checkout.top.join(name)) == read(checkout.work_tree.join(name));
+    files_below(&checkout.top, Path::new("")).iter().filter(is_source).all(is_same)
 }
 
 /// Turns a compile error into a warning, because the push that repairs a build must be able to pass.
-fn excuse(revision: &str, failed: Failed) -> Result<(), Failed> {
+fn excuse(revision: &str, failed: Failed, wanted: Wanted) -> Result<(), Failed> {
     if failed.exit != Exit::Usage {
         return Err(failed);
     }
-    output::warning(&format!("in {revision}, {}", failed.message));
+    if wanted == Wanted::Any {
+        output::warning(&format!("in {revision}, {}", failed.message));
+    }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! Plays the runs of another commit in this process, without traces.
+//! Plays runs for a gate in this process, without traces.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -20,7 +20,7 @@ pub(crate) enum End {
 }
 
 /// In a search, the listener chooses the runs.
-pub(super) fn play(
+pub(crate) fn play(
     subject: &Subject,
     plan: &Plan,
     spec: CampaignSpec,
@@ -29,12 +29,12 @@ pub(super) fn play(
     listener: &mut dyn Listener,
 ) -> Result<End, Failed> {
     let mut progress = Progress::new(&spec);
-    progress.repeats_first = false;
+    progress.repeats_first = !plan.schedule.verdict_only;
     let traces = TraceFolder::create(TraceOptions { keep: Keep::Nothing, ..plan.storage.traces.clone() });
     let controls = Controls { interrupted: interrupted.clone(), traces: Arc::new(traces.map_err(Failed::trouble)?) };
-    // Many pushes are compared with the same commit.
-    let cache = subject.cache(&spec.config, spec.seed, false);
-    let options = Options { has_budget: is_search, builder: subject.builder(None), cache, ..Options::default() };
+    let cache = subject.cache(&spec.config, spec.seed, &plan.subject, false);
+    // All labs are built. A builder would compile faster code for the planned runs, even if the cache has them.
+    let options = Options { has_budget: is_search, cache, ..Options::default() };
     run_with(spec, progress, controls, options, listener).map_err(Failed::trouble)?;
     Ok(if interrupted.load(Ordering::Relaxed) { End::Interrupted } else { End::Complete })
 }

@@ -94,12 +94,12 @@ impl Drop for Process {
     }
 }
 
-/// Returns the tests of a campaign that the program can run.
-pub(super) fn tests_of(program: &Program, plan: &Plan) -> Result<Vec<Planned>, Failed> {
+/// Returns the paths of the tests of a campaign that the program can run.
+pub(super) fn tests_of(program: &Program, plan: &Plan) -> Result<Vec<String>, Failed> {
     let process = Process::start(program, plan)?;
     // A program that can run none refuses its command line.
     let Some(Message::Tests(paths)) = receive(&process.lines) else { return Ok(Vec::new()) };
-    Ok(plan.selection.tests.iter().filter(|planned| paths.contains(&planned.test.path())).cloned().collect())
+    Ok(paths)
 }
 
 /// Like [`local::play`], but in a process of the program.

@@ -1,0 +1,43 @@
+//! Keeps a run for each problem of each test, so that a report can show a regression in the test in which it is one.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::compare::Comparison;
+use super::details::problem;
+use crate::runner::internal::{ProblemId, Regression, RunResult, Summary};
+
+/// The path of a test, and the name of a problem. Without one, it stands for the failure of that test.
+type Key = (String, Option<String>);
+
+/// The run with the lowest iteration, and the place of the finding in it.
+#[derive(Default)]
+pub(crate) struct Examples(BTreeMap<Key, (Arc<RunResult>, usize)>);
+
+impl Examples {
+    pub(crate) fn add(&mut self, result: &RunResult) {
+        let mut shared = None;
+        for (place, finding) in result.run.findings().enumerate() {
+            let is_failure = place == 0 && result.run.checks_met != Some(true);
+            let names = ProblemId::of(finding).names().into_iter().chain([problem(finding)]);
+            for name in names.map(Some).chain(is_failure.then_some(None)) {
+                let key = (result.test.path(), name);
+                if self.0.get(&key).is_none_or(|(known, _)| result.iteration < known.iteration) {
+                    self.0.insert(key, (shared.get_or_insert_with(|| Arc::new(result.clone())).clone(), place));
+                }
+            }
+        }
+    }
+
+    /// Tells the summary of the same runs which findings have failed the gate.
+    pub(crate) fn mark_regressions(&self, comparison: &Comparison, summary: &mut Summary) {
+        for (_, row) in comparison.regressions() {
+            let Some(test) = row.judgement.tests.first() else { continue };
+            let key = (test.path(), row.problem.clone().filter(|_| !row.judgement.is_failed_test()));
+            if let Some((result, finding)) = self.0.get(&key) {
+                summary.regressions.push(Regression { test: key.0, iteration: result.iteration, finding: *finding });
+                summary.show_regressions_of(result);
+            }
+        }
+    }
+}

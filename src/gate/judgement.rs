@@ -1,0 +1,86 @@
+//! What a gate that allows known problems decides about a test or a problem, and which further runs would help.
+
+use std::sync::Arc;
+
+use super::outcomes::Count;
+use crate::lab::TestInfo;
+
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+pub(crate) enum Kind {
+    /// The statistical tests decide.
+    #[default]
+    Counted,
+    /// The same, but it cannot be worse.
+    Excused,
+    /// A problem of a test that the new code mostly fails. Its runs can end before the problem.
+    NotJudged,
+    /// A problem that the old code lacks, in runs that could have shown it.
+    NewProblem,
+    /// A problem that only the new code has shown, but that is no regression.
+    OnlyReported,
+    /// A failure of a test that the baseline lacks. It fails the gate even for the same program.
+    NewTest,
+    BrokenTest,
+    /// A test that has failed more often, which can be chance.
+    UnclearTest,
+    RepairedTest,
+}
+
+#[derive(Clone, Default, PartialEq, Debug)]
+pub(crate) struct Judgement {
+    pub(crate) kind: Kind,
+    /// The tests that show it, the clearest first.
+    pub(crate) tests: Vec<Arc<TestInfo>>,
+    /// Their runs with it: those of the old code, and those of the new one.
+    pub(crate) counts: [Count; 2],
+}
+
+impl Judgement {
+    pub(crate) fn is_failed_test(&self) -> bool {
+        matches!(self.kind, Kind::BrokenTest | Kind::NewTest)
+    }
+}
+
+/// A judgement with what its row needs.
+pub(super) struct Judged {
+    pub(super) problem: String,
+    /// None for all tests.
+    pub(super) test: Option<Arc<TestInfo>>,
+    pub(super) judgement: Judgement,
+    /// For each pair of runs, whether the old one is free of the problem, and whether the new one is. Empty if no statistical
+    /// test is left to do.
+    pub(super) is_free: Vec<(bool, bool)>,
+}
+
+/// Why a test needs more runs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Need {
+    /// The old code has passed most of its few runs, and the new one has failed most.
+    SeemsBroken,
+    /// It is not clear yet whether it fails more often.
+    Repetition,
+    /// It has shown a problem that the old code seems to lack. Only the old code runs.
+    Search,
+}
+
+pub(crate) struct Doubt {
+    pub(crate) test: Arc<TestInfo>,
+    pub(crate) need: Need,
+    /// More runs than these would be wasted before the next look.
+    pub(crate) runs: u64,
+}
+
+#[derive(Default)]
+pub(crate) struct Judgements {
+    pub(super) all: Vec<Judged>,
+    pub(crate) doubts: Vec<Doubt>,
+    /// Whether a test is broken beyond doubt.
+    pub(crate) is_clearly_worse: bool,
+    /// Whether new warnings are only reported, because they come with code that passes further tests.
+    pub(super) excuses_warnings: bool,
+    /// Whether the new code begins to pass a part. That takes more fields in messages, and stricter votes, so the figures are only reported.
+    pub(super) delivers_part: bool,
+    /// Whether a test has needed persistence, which the old code has not had yet.
+    pub(super) lacks_persistence: bool,
+    pub(super) remarks: Vec<String>,
+}

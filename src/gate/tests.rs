@@ -1,0 +1,149 @@
+//! The gate with invented solutions, whose tests fail at known rates.
+
+use std::time::Duration;
+
+use super::{Collector, Detailed, Need, Thresholds, Verdict, compare_detailed, judge_changes};
+use crate::base::{Instant, Seed};
+use crate::lab::Wording;
+use crate::runner::internal::{Finding, Manifest, Outcome, Run, RunResult};
+use crate::trace::Digest;
+
+/// What a solution does in one test.
+#[derive(Clone, Copy)]
+struct Behaviour {
+    /// The percentage of its runs that fail this check, after five seconds.
+    fails: u64,
+    check: &'static str,
+    /// A rule that each run breaks, and the second at which it does.
+    breaks: Option<(&'static str, u64)>,
+    rpcs: u64,
+}
+
+const PASSES: Behaviour = Behaviour { fails: 0, check: "one", breaks: None, rpcs: 100 };
+const FAILS: Behaviour = Behaviour { fails: 100, ..PASSES };
+
+impl Behaviour {
+    fn breaking(self, rule: &'static str, second: u64) -> Behaviour {
+        Behaviour { breaks: Some((rule, second)), ..self }
+    }
+
+    fn run(self, seed: Seed) -> Run {
+        let at = |(rule, second): (&str, u64)| Finding {
+            at: Some(Instant::from_millis(1_000 * second)),
+            ..Finding::new(rule, vec![])
+        };
+        let fails = seed.stream("failure").below(100) < self.fails;
+        let mut broken = self.breaks.map(at);
+        let outcome = if fails {
+            Outcome::Failed(at((self.check, 5)))
+        } else {
+            broken.take_if(|finding| finding.severity().is_error()).map_or(Outcome::Passed, Outcome::Violated)
+        };
+        let mut run = Run { checks_met: Some(!fails), also: Vec::from_iter(broken), ..Run::without_end(outcome) };
+        run.digest = Digest::from_bits(seed.0);
+        run.figures.virtual_time = Duration::from_secs(5);
+        run.figures.rpcs = self.rpcs;
+        run
+    }
+}
+
+fn manifest(tests: usize, iterations: u64) -> Manifest {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stored/go-baselines/0.1.6.json.zst");
+    let mut manifest = Detailed::read(path.as_ref()).expect("it is a baseline").baseline.manifest;
+    manifest.tests.retain(|test| test.info.part.starts_with('3'));
+    manifest.tests.truncate(tests);
+    manifest.tests.iter_mut().for_each(|test| test.iterations = Some(iterations));
+    manifest
+}
+
+/// Each of the `tests` has the old behaviour and the new one. With `rounds` of 0, the old side is a stored baseline.
+fn verdict(tests: &[[Behaviour; 2]], manifest: &Manifest, seed: u64, rounds: usize) -> Verdict {
+    let mut played = vec![[0; 2]; tests.len()];
+    let mut play = |place: usize, side: usize| {
+        played[place][side] += 1;
+        let (test, iteration) = (manifest.tests[place].info.clone(), played[place][side]);
+        let seed = test.seed_of_run(Seed(2 * seed + side as u64), iteration);
+        let run = tests[place][side].run(seed);
+        RunResult { test, iteration, seed, run, cpu: Duration::ZERO, trace: None, wording: Wording::default() }
+    };
+    let mut sides = [0, 1].map(|side| {
+        let mut collector = Collector::new(manifest.clone());
+        for (place, test) in manifest.tests.iter().enumerate() {
+            (0..test.iterations.unwrap_or(0)).for_each(|_| collector.add_run(&play(place, side)));
+        }
+        collector.detailed()
+    });
+    let thresholds = Thresholds::default();
+    for _ in 0..rounds {
+        for doubt in judge_changes(sides.each_ref(), "old", &thresholds).doubts {
+            let place = manifest.tests.iter().position(|test| test.info == doubt.test).expect("it is planned");
+            for side in if doubt.need == Need::Search { 0..1 } else { 0..2 } {
+                (0..doubt.runs).for_each(|_| sides[side].add_further_run(&play(place, side)));
+            }
+        }
+    }
+    compare_detailed(sides.each_ref(), ["old", "new"], &thresholds, true).expect("they are comparable").verdict()
+}
+
+/// Returns for how many of 50 seeds the gate fails.
+fn failed_gates(tests: &[[Behaviour; 2]], iterations: u64) -> usize {
+    let manifest = manifest(tests.len(), iterations);
+    // With the same seeds, two numbers of iterations would share their runs, and count one unlucky series twice.
+    (50 * (iterations - 1)..50 * iterations)
+        .filter(|seed| verdict(tests, &manifest, *seed, 6) == Verdict::Worse)
+        .count()
+}
+
+fn flaky(fails: u64) -> Behaviour {
+    Behaviour { fails, ..PASSES }
+}
+
+#[test]
+fn broken_test_fails_whatever_the_others_do() {
+    for other in [[FAILS, FAILS], [FAILS, PASSES], [flaky(30); 2]] {
+        assert_eq!(failed_gates(&[[flaky(5), FAILS], other], 1), 50);
+        assert!(failed_gates(&[[PASSES, flaky(75)], other], 3) >= 48);
+    }
+}
+
+#[test]
+fn flaky_tests_pass_if_they_stay_as_they_are() {
+    let tests = [0, 5, 20, 50, 80, 100].map(|fails| [flaky(fails); 2]);
+    assert!(failed_gates(&tests, 1) + failed_gates(&tests, 3) <= 1);
+}
+
+#[test]
+fn findings_only_count_as_far_as_the_old_code_has_got() {
+    const ERROR: &str = "vote uniqueness";
+    const WARNING: &str = "goroutine leak";
+    let panics = Behaviour { check: "panic", ..FAILS };
+    let cases = [
+        ([PASSES, PASSES.breaking(ERROR, 1)], [FAILS, PASSES], Verdict::Worse),
+        ([FAILS, PASSES.breaking(ERROR, 1)], [PASSES; 2], Verdict::Better),
+        ([FAILS, FAILS.breaking(ERROR, 1)], [PASSES; 2], Verdict::Same),
+        ([FAILS, panics], [PASSES; 2], Verdict::Same),
+        ([panics, panics.breaking(ERROR, 1)], [PASSES; 2], Verdict::Worse),
+        ([panics, panics.breaking(ERROR, 5)], [PASSES; 2], Verdict::Same),
+        ([PASSES, PASSES.breaking(ERROR, 1)], [FAILS.breaking(ERROR, 1); 2], Verdict::Worse),
+        ([PASSES, PASSES.breaking(WARNING, 1)], [PASSES; 2], Verdict::Worse),
+        ([PASSES, PASSES.breaking(WARNING, 1)], [FAILS, PASSES], Verdict::Better),
+        ([PASSES, FAILS], [FAILS; 2], Verdict::Worse),
+    ];
+    for manifest in [manifest(2, 3), manifest(2, 20)] {
+        for (number, (one, other, expected)) in cases.into_iter().enumerate() {
+            assert_eq!(
+                [0, 2].map(|rounds| verdict(&[one, other], &manifest, 1, rounds)),
+                [expected; 2],
+                "case {number}"
+            );
+        }
+    }
+}
+
+#[test]
+fn only_a_new_part_excuses_a_worse_figure() {
+    let dearer = [PASSES, Behaviour { rpcs: 200, ..PASSES }];
+    // The first three tests are one part.
+    assert_eq!(verdict(&[dearer, dearer, [FAILS, PASSES], [FAILS; 2]], &manifest(4, 5), 1, 0), Verdict::Worse);
+    assert_eq!(verdict(&[dearer, dearer, dearer, [FAILS, PASSES]], &manifest(4, 5), 1, 0), Verdict::Better);
+}

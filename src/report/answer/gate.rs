@@ -1,0 +1,158 @@
+//! What the last screen of a gate says about the two versions.
+
+use colored::Colorize as _;
+
+use super::parts::name_of;
+use crate::diagnosis::Problem;
+use crate::fact::Terms;
+use crate::gate::{self, Comparison, Kind, Row, TestComparison};
+use crate::report::headline::{full_name, title};
+use crate::report::plain::line;
+use crate::report::side_by_side;
+use crate::report::units::count;
+use crate::runner::internal::ProblemId;
+use crate::verdict::{Status, Verdict};
+
+/// A title, and the names of what it applies to.
+pub(super) type List = (String, Vec<String>);
+
+#[derive(Clone, Copy)]
+pub(crate) struct GateChanges<'a> {
+    pub(crate) comparison: &'a Comparison,
+    pub(crate) has_same_code: bool,
+}
+
+impl GateChanges<'_> {
+    /// Returns a few words such as `worse than main`.
+    pub(crate) fn verdict(&self) -> String {
+        side_by_side::verdict(self.comparison).0
+    }
+
+    fn old_name(&self) -> String {
+        line(&self.comparison.names[0])
+    }
+
+    /// Returns the headline, and at most so many reasons.
+    pub(super) fn rows(&self, verdict: &Verdict<'_>, most: usize) -> Vec<String> {
+        let mut reasons = self.comparison.regressions();
+        let Some(&(_, first)) = reasons.first() else { return vec![self.headline_of_pass(verdict)] };
+        // A broken test usually has new problems and worse figures, too.
+        let class = |row: &Row| (row.judgement.is_failed_test(), row.problem.is_some());
+        reasons.retain(|(_, row)| class(row) == class(first));
+        let old = self.old_name();
+        let headline = match class(first) {
+            (true, _) => format!("The gate fails for {}:", count(reasons.len() as u64, "test")),
+            (false, true) => format!("The gate fails, because a problem is new or more frequent since {old}:"),
+            (false, false) => format!("The gate fails, because a figure is worse than with {old}:"),
+        };
+        let mut rows = vec![headline.red().bold().to_string()];
+        rows.extend(reasons.iter().take(most).map(|(test, row)| format!("  {}", self.reason(*test, row))));
+        if reasons.len() > most {
+            rows.push(format!("  and {} more; --verbose shows all", reasons.len() - most));
+        }
+        rows
+    }
+
+    fn headline_of_pass(&self, verdict: &Verdict<'_>) -> String {
+        if verdict.status != Status::Passed {
+            return "The gate has no verdict.".yellow().bold().to_string();
+        }
+        let headline = match verdict.problems.iter().filter(|problem| problem.is_error).count() {
+            0 => "The gate passes.".green(),
+            1 => "The gate passes, but 1 error remains.".yellow(),
+            errors => format!("The gate passes, but {errors} errors remain.").yellow(),
+        };
+        let old = self.old_name();
+        if self.has_same_code {
+            return format!(
+                "{} Both sides are the same program: your code has not changed since {old}.",
+                headline.bold()
+            );
+        }
+        format!("{} It has found no regression since {old}.", headline.bold())
+    }
+
+    fn reason(&self, test: Option<&TestComparison>, row: &Row) -> String {
+        let (Some(problem), Some(first)) = (&row.problem, row.judgement.tests.first()) else {
+            return side_by_side::named(test, row);
+        };
+        let [before, now] = row.judgement.counts;
+        let runs = format!("{} of {}", now.with, count(now.runs, "run"));
+        let earlier = match before.runs {
+            0 => format!("{} has no runs of it", self.old_name()),
+            all => format!("{}: {} of {all}", self.old_name(), before.with),
+        };
+        if row.judgement.is_failed_test() {
+            return format!("{} fails {runs} ({earlier})", name_of(first));
+        }
+        let of = test.map(|test| format!(" of {}", name_of(&test.test))).unwrap_or_default();
+        format!("{}, in {runs}{of} ({earlier})", name_of_problem(problem))
+    }
+
+    fn rows_of(&self, kind: Kind) -> impl Iterator<Item = &Row> {
+        self.comparison.rows().map(|(_, row)| row).filter(move |row| row.judgement.kind == kind)
+    }
+
+    /// Returns what has become better, and what is worse without failing the gate.
+    pub(super) fn other_changes(&self) -> Vec<List> {
+        let tests = |kind| Vec::from_iter(self.rows_of(kind).map(|row| name_of(&row.judgement.tests[0])));
+        let repaired = tests(Kind::RepairedTest);
+        let mut better = Vec::new();
+        for (test, row) in self.comparison.rows().filter(|(_, row)| row.verdict == Some(gate::Verdict::Better)) {
+            let name = match &row.problem {
+                Some(problem) => format!("fewer runs with \u{201c}{}\u{201d}", name_of_problem(problem)),
+                None => side_by_side::named(test, row),
+            };
+            if repaired.is_empty() && !better.contains(&name) {
+                better.push(name);
+            }
+        }
+        let costs = self.comparison.rows().filter(|(_, row)| row.is_excused_cost());
+        vec![
+            (format!("Better: your code passes {}:", count(repaired.len() as u64, "more test")), repaired),
+            ("Better:".to_owned(), better),
+            ("The new part costs more:".to_owned(), costs.map(|(test, row)| side_by_side::named(test, row)).collect()),
+            ("More failures, which can be chance:".to_owned(), tests(Kind::UnclearTest)),
+        ]
+    }
+
+    /// Returns the problems from the place `first` on, in groups.
+    pub(super) fn problems(&self, verdict: &Verdict<'_>, first: usize, terms: &Terms) -> Vec<List> {
+        let (mut new, mut unwritten, mut reported, mut old) = (vec![], vec![], vec![], vec![]);
+        for (problem, changed) in verdict.problems.iter().zip(&verdict.changes.current).skip(first) {
+            let list = if problem.is_regression() || self.has_kind(problem, Kind::NewProblem) {
+                &mut new
+            } else if problem.is_unwritten() {
+                &mut unwritten
+            } else if self.has_kind(problem, Kind::OnlyReported) {
+                &mut reported
+            } else {
+                &mut old
+            };
+            list.push(full_name(&changed.name, terms));
+        }
+        let remain = if old.len() == 1 { "remains" } else { "remain" };
+        vec![
+            ("Also new:".to_owned(), new),
+            ("Still to do:".to_owned(), unwritten),
+            ("Not seen before, but no regression:".to_owned(), reported),
+            (format!("{} {remain}:", count(old.len() as u64, "old problem")), old),
+        ]
+    }
+
+    /// Returns whether the gate has judged a problem like this in the test of its example.
+    fn has_kind(&self, problem: &Problem<'_>, kind: Kind) -> bool {
+        let names = ProblemId::of(&problem.lead().finding).names();
+        let mut rows = self.rows_of(kind).filter(|row| row.verdict != Some(gate::Verdict::Same));
+        rows.any(|row| {
+            let has_name = row.problem.as_ref().is_some_and(|name| names.contains(name));
+            has_name && row.judgement.tests.contains(&problem.lead().result.test)
+        })
+    }
+}
+
+/// The names of checks, such as `one`, mean nothing to most readers.
+fn name_of_problem(name: &str) -> String {
+    let has_title = crate::cluster::Check::named(name).is_some() || crate::oracle::rule_named(name).is_some();
+    if has_title { title(name) } else { line(name) }
+}
