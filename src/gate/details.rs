@@ -90,3 +90,8 @@ pub(super) fn problem(finding: &Finding) -> String {
         _ => finding.rule.clone(),
     }
 }
+
+/// Returns the rule in such a name.
+pub(super) fn rule_of(problem: &str) -> &str {
+    problem.split_once(" on ").map_or(problem, |(rule, _)| rule)
+}

@@ -1,4 +1,4 @@
-//! Decides for each test whether it fails more often than before. The failures of other tests play no part.
+//! Decides for each test whether it fails more often than before. The failure of another test excuses nothing.
 
 use super::judgement::{Doubt, Judged, Judgement, Judgements, Kind, Need};
 use super::outcomes::{Count, TestOutcomes};
@@ -16,6 +16,9 @@ const URGENT_RUNS: u64 = 16;
 /// A test is repeated while its failure rates differ by more than this, up to this number of runs.
 const LARGE_DIFFERENCE: f64 = 0.25;
 const MOST_RUNS: u64 = 256;
+
+/// A baseline cannot play more runs. So if the failure rate has risen by more than a half, chance may be this likely a cause.
+const CHANCE_OF_COLLAPSE: f64 = 0.05;
 
 /// A difference is clear if chance alone causes it at most with the probability `false_alarms`.
 pub(super) fn judge(tests: &[TestOutcomes<'_>], false_alarms: f64) -> Judgements {
@@ -70,7 +73,9 @@ fn kind_of(test: &TestOutcomes<'_>, is_another_clear: bool) -> Option<Kind> {
     }
     if can_be_broken(test) {
         let has_enough_runs = new.runs >= ALWAYS || !is_another_clear;
-        let is_broken = old.with == 0 && new.is_most() && has_enough_runs;
+        let only_fails_now = old.with == 0 && new.is_most() && has_enough_runs;
+        let has_collapsed = new.share() - old.share() > 0.5 && chance_of([old, new]) <= CHANCE_OF_COLLAPSE;
+        let is_broken = only_fails_now || has_collapsed;
         return Some(if is_broken { Kind::BrokenTest } else { Kind::UnclearTest });
     }
     let works = test.new.values().all(|run| run.passes && !run.detail.lacks_persistence);

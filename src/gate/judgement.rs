@@ -16,7 +16,7 @@ pub(crate) enum Kind {
     NotJudged,
     /// A problem that the old code lacks, in runs that could have shown it.
     NewProblem,
-    /// A problem that only the new code has shown, but that is no regression.
+    /// A problem that only the new code has shown in its tests, but that is no regression.
     OnlyReported,
     /// A failure of a test that the baseline lacks. It fails the gate even for the same program.
     NewTest,

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::baseline::{Detailed, Played};
-use super::details::Detail;
+use super::details::{Detail, rule_of};
 use super::pairing::is_identical;
 use crate::lab::TestInfo;
 use crate::runner::internal::{Finding, ProblemId};
@@ -127,13 +127,11 @@ impl Names {
 
     fn outcome<'a>(self, run: &'a Played, detail: &'a Detail, is_further: bool) -> Outcome<'a> {
         // The slow machine only follows a run that has passed its test.
-        let mut passes = run.failure.is_none() || detail.only_breaks_rules || detail.is_slow;
+        let passes = run.failure.is_none() || detail.only_breaks_rules || detail.is_slow;
         let problems = match self {
             Names::WithFunctions => detail.identities.clone(),
             Names::WithVariables => detail.problems.clone(),
             Names::OfFailure { counts_others } => {
-                // A broken rule hides the test's verdict there. As a failure, it would excuse all new problems.
-                passes = run.failure.as_ref().is_none_or(|failure| failure.starts_with("violated"));
                 let counted = if counts_others { run.warnings.min(FURTHER_MAX) } else { 0 };
                 let others = (1..=counted).map(|count| format!("{count} or more further findings"));
                 run.failure.iter().cloned().chain(others).collect()
@@ -169,6 +167,12 @@ impl<'a> Outcomes<'a> {
                 outcomes.tests.push(TestOutcomes { test: planned.info.clone(), old, new });
             }
         }
+        if sides.iter().any(|side| side.details.is_none() || side.baseline.manifest.stops_at_errors()) {
+            outcomes.count_broken_rules_as_passes();
+        }
+        if matches!(names, Names::WithVariables) {
+            outcomes.add_short_names_of_known();
+        }
         outcomes.follow_moves(sides);
         outcomes.follow_identical_runs();
         outcomes
@@ -177,6 +181,26 @@ impl<'a> Outcomes<'a> {
     /// Returns the problems that the campaign reports.
     pub(super) fn seen(&self) -> BTreeSet<String> {
         self.tests.iter().flat_map(TestOutcomes::reported).flat_map(|run| &run.problems).cloned().collect()
+    }
+
+    /// On one side, a broken rule hides the test's verdict. As a failure of that test, it would excuse all new problems.
+    fn count_broken_rules_as_passes(&mut self) {
+        for one in self.tests.iter_mut().flat_map(|test| test.old.values_mut().chain(test.new.values_mut())) {
+            one.passes |= one.run.failure.as_ref().is_some_and(|failure| failure.starts_with("violated"));
+        }
+    }
+
+    /// The names of known problems have functions. Only a run with such a problem tells its name without them.
+    fn add_short_names_of_known(&mut self) {
+        for run in self.tests.iter().flat_map(TestOutcomes::reported) {
+            for name in &run.problems {
+                let rule = rule_of(name);
+                let exact = Vec::from_iter(run.detail.identities.iter().filter(|exact| exact.starts_with(rule)));
+                if !exact.is_empty() && exact.iter().all(|exact| self.known.contains(*exact)) {
+                    self.known.insert(name.clone());
+                }
+            }
+        }
     }
 
     /// Gives each old problem the names of those functions with its code in which the campaign has seen it.

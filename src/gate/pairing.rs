@@ -266,7 +266,8 @@ fn paired(sides: [&Detailed; 2], places: [usize; 2], allows_known: bool) -> Pair
         }
         // A run can be cheap because it breaks a rule, so the repair must not count as slower.
         let end_alike = one.failure.is_none() == other.failure.is_none();
-        if is_whole(one, before) && is_whole(other, now) && end_alike && !before.lacks_persistence {
+        let gains_persistence = allows_known && before.lacks_persistence && !now.lacks_persistence;
+        if is_whole(one, before) && is_whole(other, now) && end_alike && !gains_persistence {
             // Descriptions of types can only be left out if both runs have counted them.
             let (types_before, types_now) = before.type_bytes.zip(now.type_bytes).unwrap_or_default();
             measured.push((sample(one, before, types_before), sample(other, now, types_now)));

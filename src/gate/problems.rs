@@ -29,7 +29,7 @@ pub(crate) fn judge_changes(sides: [&Detailed; 2], name: &str, thresholds: &Thre
     let paired = outcomes.tests.iter().flat_map(TestOutcomes::pairs);
     problems.extend(paired.flat_map(|(old, _)| &old.problems).cloned());
     for problem in &problems {
-        let mut judge = Judge { problem, outcomes: &outcomes, old_name: name, judgements: &mut judgements };
+        let mut judge = Judge { problem, outcomes: &outcomes, old_name: name, is_strict, judgements: &mut judgements };
         if !judge.add_if_new() {
             judge.add_known();
         }
@@ -42,6 +42,8 @@ struct Judge<'a> {
     problem: &'a str,
     outcomes: &'a Outcomes<'a>,
     old_name: &'a str,
+    /// Whether warnings count as errors.
+    is_strict: bool,
     judgements: &'a mut Judgements,
 }
 
@@ -51,8 +53,8 @@ impl<'a> Judge<'a> {
     }
 
     fn is_error_in(&self, test: &TestOutcomes<'_>) -> bool {
-        test.reported()
-            .any(|one| self.is_in(one) && one.run.failure.is_some() && !one.detail.warnings.contains(self.problem))
+        let is_error = |one: &Outcome<'_>| self.is_strict || !one.detail.warnings.contains(self.problem);
+        test.reported().any(|one| self.is_in(one) && one.run.failure.is_some() && is_error(one))
     }
 
     /// Returns whether it only says that a test has failed. Most tests share these names, whatever the cause.
@@ -73,9 +75,11 @@ impl<'a> Judge<'a> {
         if is_excused_warning || test.lacks_persistence() {
             return false;
         }
-        // A test that has failed before can fail at another check. Only its rate of failures matters.
+        // A test that has failed before can fail at another check. That only matters if it now fails more often.
         if self.is_failure_of_test() {
-            return test.failures()[0].with == 0;
+            let [old, new] = test.failures();
+            let fails_more_often = test.has_worked() && new.share() > old.share();
+            return old.with == 0 || fails_more_often;
         }
         // Otherwise, the errors of a test that the baseline lacks would pass the gate.
         test.old.is_empty() || test.has_worked() || test.pairs().any(|(old, new)| self.precedes_failure(old, new))
@@ -143,6 +147,9 @@ impl<'a> Judge<'a> {
             if counts && old.with == 0 && new.is_all() && is_free.len() as u64 >= ALWAYS {
                 self.add(Kind::NewProblem, Some(test), &[test]);
                 self.search(&[test], RUNS_IN_TEST);
+            } else if self.is_failure_of_test() && old.with == 0 && !test.has_worked() {
+                // Another test has failed the same check, which says nothing about the cause in this one.
+                self.add(Kind::OnlyReported, Some(test), &[test]);
             } else if fails_now {
                 self.add(Kind::NotJudged, Some(test), &[test]).is_free = is_free;
             } else {

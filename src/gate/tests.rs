@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use super::details::Detail;
 use super::{Collector, Detailed, Need, Thresholds, Verdict, compare_detailed, judge_changes};
 use crate::base::{Instant, Seed};
 use crate::lab::Wording;
@@ -82,7 +83,26 @@ fn verdict(tests: &[[Behaviour; 2]], manifest: &Manifest, seed: u64, rounds: usi
             }
         }
     }
-    compare_detailed(sides.each_ref(), ["old", "new"], &thresholds, true).expect("they are comparable").verdict()
+    compared(sides.each_ref())
+}
+
+fn compared(sides: [&Detailed; 2]) -> Verdict {
+    compare_detailed(sides, ["old", "new"], &Thresholds::default(), true).expect("they are comparable").verdict()
+}
+
+/// Returns a campaign of one test with exactly these runs.
+fn side_with(manifest: &Manifest, runs: &[Behaviour]) -> Detailed {
+    let mut collector = Collector::new(manifest.clone());
+    for (iteration, behaviour) in (1..).zip(runs) {
+        let (test, seed) = (manifest.tests[0].info.clone(), Seed(iteration + behaviour.rpcs));
+        let (run, wording) = (behaviour.run(seed), Wording::default());
+        collector.add_run(&RunResult { test, iteration, seed, run, cpu: Duration::ZERO, trace: None, wording });
+    }
+    collector.detailed()
+}
+
+fn last_detail(side: &mut Detailed) -> &mut Detail {
+    side.details.iter_mut().flatten().flat_map(|test| test.values_mut()).last().expect("a run has a finding")
 }
 
 /// Returns for how many of 50 seeds the gate fails.
@@ -146,4 +166,45 @@ fn only_a_new_part_excuses_a_worse_figure() {
     // The first three tests are one part.
     assert_eq!(verdict(&[dearer, dearer, [FAILS, PASSES], [FAILS; 2]], &manifest(4, 5), 1, 0), Verdict::Worse);
     assert_eq!(verdict(&[dearer, dearer, dearer, [FAILS, PASSES]], &manifest(4, 5), 1, 0), Verdict::Better);
+}
+
+#[test]
+fn other_check_counts_in_a_flaky_test_that_fails_more_often() {
+    let panics = Behaviour { check: "panic", ..flaky(40) };
+    assert_eq!(verdict(&[[flaky(20), panics]], &manifest(1, 30), 1, 0), Verdict::Worse);
+}
+
+#[test]
+fn strict_gate_counts_a_warning_beside_a_failure() {
+    let panics = Behaviour { check: "panic", ..FAILS };
+    let mut manifest = manifest(1, 3);
+    let old = side_with(&manifest, &[panics; 3]);
+    let runs = [panics.breaking("goroutine leak", 1), panics, panics];
+    assert_eq!(compared([&old, &side_with(&manifest, &runs)]), Verdict::Same);
+    manifest.options.push("--strict".to_owned());
+    assert_eq!(compared([&old, &side_with(&manifest, &runs)]), Verdict::Worse);
+}
+
+#[test]
+fn known_problem_stays_known_if_the_baseline_lacks_functions() {
+    let manifest = manifest(1, 2);
+    let mut old = side_with(&manifest, &[PASSES, PASSES.breaking("goroutine leak", 1)]);
+    let mut new = side_with(&manifest, &[PASSES, Behaviour { check: "panic", ..FAILS }]);
+    last_detail(&mut old).identities.clear();
+    last_detail(&mut new).identities = ["panic in Make".to_owned()].into();
+    for (known, expected) in [("panic in Start", Verdict::Worse), ("panic in Make", Verdict::Same)] {
+        old.program.known_problems = [known.to_owned()].into();
+        assert_eq!(compared([&old, &new]), expected, "{known}");
+    }
+}
+
+#[test]
+fn figures_count_if_both_sides_lack_persistence() {
+    let manifest = manifest(1, 20);
+    let mut sides = [100, 200].map(|rpcs| side_with(&manifest, &[Behaviour { rpcs, ..PASSES }; 20]));
+    for (side, expected) in [(0, Verdict::Same), (1, Verdict::Worse)] {
+        let details = (1..=20).map(|iteration| (iteration, Detail { lacks_persistence: true, ..Detail::default() }));
+        sides[side].details = Some(vec![details.collect()]);
+        assert_eq!(compared(sides.each_ref()), expected);
+    }
 }

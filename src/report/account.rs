@@ -10,7 +10,7 @@ use super::side_by_side::SideBySide;
 use super::totals::course_failures;
 use crate::base::OrderBy as _;
 use crate::diagnosis::{Harm, Problem};
-use crate::gate::Comparison;
+use crate::gate::{Comparison, Kind};
 #[cfg(feature = "grade")]
 use crate::lab::Mistake;
 use crate::oracle::RuleSet;
@@ -70,6 +70,12 @@ impl Account<'_> {
         let blamed = Vec::from_iter(regressions.iter().flat_map(|(_, row)| &row.judgement.tests));
         let others_are_blamed = !blamed.is_empty() && !blamed.contains(&&test.test);
         self.verdict.allows_errors || others_are_blamed
+    }
+
+    /// Returns whether a gate has excused findings that the old code has not shown in this test.
+    pub(super) fn has_other_findings_in(&self, test: &TestSummary) -> bool {
+        let mut judgements = self.comparison.into_iter().flat_map(Comparison::rows).map(|(_, row)| &row.judgement);
+        judgements.any(|one| one.kind == Kind::OnlyReported && one.tests.contains(&test.test))
     }
 
     /// Returns the tests with failed runs.

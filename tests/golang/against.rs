@@ -147,8 +147,20 @@ fn new_lab_passes_with_its_errors_and_a_lost_one_fails() {
         "maxraftstate int) *KVServer",
         "panic(\"to do\")",
     );
-    let line = "gate 3A/initial-election 4A/kv-basic -n 1";
-    solution.line(line).says(0, &["1 error remains", "Not seen before, but no regression"]);
+    let line = "gate 3A/initial-election 4A/kv-basic -n 1 --junit r.xml";
+    solution.line(line).says(0, &["1 error remains", "Not seen in its test before, but no regression"]);
+    assert_eq!(solution.0.shell("grep -c 'no regression;' r.xml").text(), "1\n");
     solution.0.shell(&format!("{COMMIT} && rm -r src/kvraft")).says(0, &[]);
     solution.line(line).says(1, &["has code for 4A, but that is gone"]);
+}
+
+#[test]
+fn unchanged_lab_is_left_out() {
+    let solution = Solution::new();
+    super::copy(&super::reference().join("src/kvsrv"), &solution.0.path("src/kvsrv"));
+    // The tests of lab 2 are long, so both sides fail them at once.
+    let solution = solution.beginning("kvsrv/server.go", "*KVServer", "panic(1)");
+    let solution = committed(solution).with("kvsrv/server.go", "panic(1)", "panic(2)");
+    let says = ["leaving out 3A 3B 3C 3D 3X: the code has not changed", "The gate passes"];
+    solution.line("gate -n 1 --search-budget 0s").says(0, &says);
 }

@@ -94,3 +94,57 @@ fn each_problem_is_counted_separately() {
     save(3).says(0, &[]);
     compare(&bench, &[RARE], &[(RARE.0, 1, 1..=3)], same).says(5, &["of 2A/re-election"]);
 }
+
+/// Makes the first runs of a test in a baseline fail a check.
+fn fail_runs(test: &mut Value, runs: usize, check: &str) {
+    for place in 0..runs {
+        test["runs"][place][2] = json!(format!("failed: {check}"));
+        test["details"][(place + 1).to_string()] = json!({"problems": [check], "identities": [check]});
+    }
+}
+
+/// Runs the gate against an edited baseline of the same runs, which seems to be from another program.
+fn gate_with_edited(bench: &Bench, tests: &str, edit: impl Fn(&mut Value)) -> Ended {
+    let command = format!("$PROGRAM test {tests} -n 5 --traces none --verdict-only");
+    bench.shell(&format!("{command} --save-baseline base.json"));
+    let mut file: Value = serde_json::from_slice(&fs::read(bench.path("base.json")).unwrap()).unwrap();
+    file["manifest"]["implementation"] = json!("another program");
+    for test in file["tests"].as_array_mut().unwrap() {
+        test["runs"].as_array_mut().unwrap().iter_mut().for_each(|run| run[1] = json!("0"));
+    }
+    edit(&mut file);
+    bench.write("edited.json", &file.to_string());
+    bench.shell(&format!("{command} --baseline edited.json --allow-known"))
+}
+
+#[test]
+fn flaky_test_fails_the_gate_if_it_never_passes_now() {
+    let bench = Bench::impostor("silent");
+    let after_passes = |passes: usize| {
+        gate_with_edited(&bench, "initial-election", |file| {
+            (0..passes).for_each(|place| file["tests"][0]["runs"][place][2] = Value::Null);
+        })
+    };
+    after_passes(4).says(1, &["fails 5 of 5 runs (edited.json: 1 of 5)"]);
+    after_passes(1).says(0, &["More failures, which can be chance:"]);
+}
+
+#[test]
+fn cost_of_a_new_part_is_shown() {
+    let ended = gate_with_edited(&Bench::new(), "initial-election basic-agree", |file| {
+        file["tests"][0]["runs"].as_array_mut().unwrap().iter_mut().for_each(|run| run[4] = json!(10));
+        fail_runs(&mut file["tests"][1], 5, "one");
+    });
+    ended.says(0, &["passes 1 more test", "The new part costs more:"]);
+}
+
+#[test]
+fn known_error_that_ends_a_run_excuses_no_other() {
+    let ended = gate_with_edited(&Bench::impostor("forgets-votes"), "initial-election --stop-at-error", |file| {
+        fail_runs(&mut file["tests"][0], 5, "heartbeat rate");
+        for run in file["tests"][0]["runs"].as_array_mut().unwrap() {
+            run[2] = json!("violated: heartbeat rate");
+        }
+    });
+    ended.says(1, &["because a problem is new"]);
+}

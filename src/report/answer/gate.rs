@@ -135,7 +135,7 @@ impl GateChanges<'_> {
         vec![
             ("Also new:".to_owned(), new),
             ("Still to do:".to_owned(), unwritten),
-            ("Not seen before, but no regression:".to_owned(), reported),
+            ("Not seen in its test before, but no regression:".to_owned(), reported),
             (format!("{} {remain}:", count(old.len() as u64, "old problem")), old),
         ]
     }

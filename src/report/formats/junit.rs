@@ -125,7 +125,8 @@ fn status(account: &Account<'_>, test: &TestSummary) -> TestCaseStatus {
     };
     // JUnit has no expected failures, and a CI server fails the job for any other.
     if account.allows_errors_of(test) {
-        skipped(&format!("known problem; {}", message(account, test)))
+        let reason = if account.has_other_findings_in(test) { "no regression" } else { "known problem" };
+        skipped(&format!("{reason}; {}", message(account, test)))
     } else {
         failure
     }

@@ -173,6 +173,11 @@ impl Manifest {
         self.rules.trim_end_matches(" --keep-going")
     }
 
+    /// Returns whether each run ends at its first error.
+    pub(crate) fn stops_at_errors(&self) -> bool {
+        self.failing_rules() == self.rules
+    }
+
     /// Returns the rules that were chosen, or none if this release does not know one of them.
     pub(crate) fn rule_set(&self) -> Option<RuleSet> {
         self.rules.split(" --").next()?.parse().ok()
@@ -229,7 +234,7 @@ impl Manifest {
         compare("the seed", &self.seed, &other.seed);
         compare("--rules", self.failing_rules(), other.failing_rules());
         let yes = |checked: bool| if checked { "on" } else { "off" };
-        let stops = |manifest: &Manifest| yes(manifest.failing_rules() == manifest.rules);
+        let stops = |manifest: &Manifest| yes(manifest.stops_at_errors());
         compare("--stop-at-error", stops(self), stops(other));
         compare("--check-determinism", yes(self.determinism_checked), yes(other.determinism_checked));
         compare(Manifest::REFERENCE_RAFT, yes(self.has_reference_raft()), yes(other.has_reference_raft()));

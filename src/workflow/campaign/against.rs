@@ -55,7 +55,7 @@ impl OldCode {
             let checkout = check_out(&revision, &folder)?;
             match OldProgram::build(&revision, &checkout, plan, wanted)? {
                 Built::Ready(program, tests) => {
-                    let reason = if start.is_some() { "" } else { ", the last commit with other code" };
+                    let reason = if start.is_some() { "" } else { ", the last commit with other code that compiles" };
                     plan.output.say(&format!("comparing with {revision} {title:?}{reason}"));
                     return Ok(Some(OldCode { revision, program, tests, checkout }));
                 }

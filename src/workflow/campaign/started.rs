@@ -9,7 +9,7 @@ use super::round::{Round, Runs, display};
 use crate::diagnosis::Problem;
 use crate::lab::Test;
 use crate::oracle::Stage;
-use crate::runner::internal::{Locations, Planned, RunResult};
+use crate::runner::internal::{Locations, Outcome, Planned, RunResult};
 use crate::workflow::error::Failed;
 
 /// The old code gets so many chances to pass the first test of a part.
@@ -82,7 +82,10 @@ fn first_tests_of_other_parts(plan: &Plan, old: Option<&OldCode>) -> Result<Vec<
 /// Returns a failed run of the new code, unless one side passes the test.
 fn failure_on_both_sides(plan: &Plan, test: &Planned, old: Option<&OldCode>) -> Result<Option<RunResult>, Failed> {
     let round = Round { plan, test, interrupted: &Arc::default() };
-    let passes = |result: &RunResult| result.run.checks_met == Some(true) && !result.run.lacks_persistence();
+    let passes = |RunResult { run, .. }: &RunResult| {
+        let is_stopped_by_rule = !plan.selection.rules.keep_going && matches!(run.outcome, Outcome::Violated(_));
+        run.checks_met.unwrap_or(is_stopped_by_rule) && !run.lacks_persistence()
+    };
     let mut human = display(plan, None);
     let mut failure = None;
     let mut keep = |result: &RunResult| failure = (!passes(result)).then(|| result.clone());
