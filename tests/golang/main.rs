@@ -401,7 +401,7 @@ fn servers_share_their_registered_types() {
         .with("kvraft/server.go", starts, &format!("{registers}{starts}"))
         .with("shardkv/server.go", "shardctrler.Config{}, ", "")
         .with("shardctrler/server.go", registers, &format!("{registers}\tlabgob.Register(Config{{}})\n"));
-    let tests = ["4A/kv-restarts-one-client", "5B/shards-static", "--verdict-only"];
+    let tests = ["4A/kv-restarts-unreliable", "5B/shards-static", "--verdict-only"];
     late.run(&[&["test"], &tests[..], &["-n", "1", "--traces", "none"]].concat()).says(0, &["2 runs passed"]);
     // The servers need a type that only clerks register, and the other way round.
     let (imports, makes) = ("import (\n", "\tclient, err := ");
@@ -411,7 +411,7 @@ fn servers_share_their_registered_types() {
         .with("kvraft/server.go", registers, "\tlabgob.Register(Reply{})\n")
         .with("kvraft/client.go", imports, &format!("{imports}\t\"6.5840/labgob\"\n\t\"bytes\"\n"))
         .with("kvraft/client.go", makes, &format!("{registers}{uses}{makes}"));
-    elsewhere.run(&["test", "4A/kv-basic", "-n", "1", "--traces", "none"]).says(0, &["1 run passed"]);
+    elsewhere.run(&["test", "4A/kv-one-key", "-n", "1", "--traces", "none"]).says(0, &["1 run passed"]);
     let never = Solution::new().with_services().with("kvraft/server.go", registers, "");
     never.run(&["test", "4A/kv-basic", "-n", "1"]).says(1, &["type not registered for interface: kvraft.Op"]);
 }
@@ -513,7 +513,7 @@ fn hundreds_of_goroutines_may_poll() {
     let polls = "\
 \tfor range 400 {
 		go func() {
-			for me == 0 && !rf.killed() {
+			for end := time.Now().Add(time.Second); me == 0 && time.Now().Before(end); {
 				time.Sleep(time.Millisecond)
 				rf.GetState()
 			}
@@ -557,7 +557,7 @@ func watch() {
 ";
     let watch = format!("{WATCH}{RESTART}");
     let solution = Solution::new().with("raft/raft.go", RESTART, &watch);
-    let solution = solution.with("raft/raft.go", "\tgo rf.apply()", "\tgo watch()\n\tgo rf.apply()");
+    let solution = solution.with("raft/raft.go", "\tgo rf.apply()", "\tif me == 0 { go watch() }\n\tgo rf.apply()");
     solution.run(&["test", "3A/initial-election", "-n", "1", "--traces", "none"]).says(0, &[]);
 }
 

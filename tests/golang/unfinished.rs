@@ -42,7 +42,7 @@ fn part_without_heartbeats_is_not_finished_although_its_test_passes() {
 #[test]
 fn check_stops_at_the_part_that_is_not_written() {
     let solution = Solution::new().beginning("raft/persist.go", "persist()", "println(\"to do\"); return");
-    let ended = solution.run_in("src/raft", &["check", "-count=1"]);
+    let ended = solution.run_in("src/raft", &["check", "-count=1", "--rules", "all,-data-race"]);
     ended.says(1, &["10 of 10 tests pass", "not run, because 3C must work first", "--> persist.go:10, in persist"]);
     let screen: Vec<&str> = ended.stderr.lines().skip_while(|row| !row.starts_with("3A  Leader election")).collect();
     assert!(screen[2].starts_with("3C") && screen[2].ends_with("not written yet"), "{screen:#?}");
