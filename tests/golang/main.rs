@@ -513,7 +513,7 @@ fn hundreds_of_goroutines_may_poll() {
     let polls = "\
 \tfor range 400 {
 		go func() {
-			for end := time.Now().Add(time.Second); me == 0 && time.Now().Before(end); {
+			for me == 0 && !rf.killed() {
 				time.Sleep(time.Millisecond)
 				rf.GetState()
 			}
