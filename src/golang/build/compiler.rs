@@ -45,6 +45,10 @@ pub(super) fn compiler<T>(go: &Toolchain, announce: impl FnOnce() -> T) -> Resul
         ));
     }
     let program = path(go);
+    // Each step of a build needs it, and the checksum reads the whole file.
+    if go.sound_compiler.get() == Some(&program) && program.exists() {
+        return Ok(program);
+    }
     let folder = program.parent().unwrap_or(&go.cache);
     if !is_sound(&program) {
         let _progress = announce();
@@ -60,6 +64,7 @@ pub(super) fn compiler<T>(go: &Toolchain, announce: impl FnOnce() -> T) -> Resul
             install(&build(go, work.path())?, &program).map_err(unwritable)?;
         }
     }
+    go.sound_compiler.get_or_init(|| program.clone());
     Ok(program)
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::hash::Hasher as _;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use crate::golang::find::source::pattern;
 
@@ -32,8 +33,11 @@ impl Overlay {
             let mut file = PathBuf::new();
             if let Some(text) = text {
                 // A student can write a file with the same hash as one of raftlab's. So the hash alone is not enough.
-                file = folder.join(format!("{place}-{:016x}.go", hash(text.as_bytes())));
+                let content = hash(text.as_bytes());
+                file = folder.join(format!("{place}-{content:016x}.go"));
                 write_once(&file, text.as_bytes())?;
+                // Without this, the build is only slower.
+                let _ = date_by_content(&file, content);
             }
             replaced.insert(path.to_string_lossy(), file.to_string_lossy().into_owned());
         }
@@ -71,6 +75,14 @@ impl Overlay {
         let lines = errors.lines().filter(|line| !line.starts_with("# "));
         lines.map(|line| written.replace_all(line, original)).collect::<Vec<_>>().join("\n")
     }
+}
+
+/// Go indexes the imports of a package by the times of its files, unless one is very new. With an old time that follows from
+/// the hash of the `content`, all builds share the index of the patched runtime.
+fn date_by_content(file: &Path, content: u64) -> std::io::Result<()> {
+    const THIRTY_YEARS_IN_NANOS: u64 = 30 * 365 * 86_400 * 1_000_000_000;
+    let time = std::time::UNIX_EPOCH + Duration::from_nanos(content % THIRTY_YEARS_IN_NANOS);
+    std::fs::File::open(file)?.set_modified(time)
 }
 
 /// Writes a file atomically, unless it already has this content.

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::{Arc, OnceLock};
 
 use super::trouble::Trouble;
 use crate::golang::find::source::pattern;
@@ -61,6 +62,8 @@ pub(crate) struct Toolchain {
     pub(super) downloads: Vec<String>,
     /// The `go.work` that the user's commands use.
     pub(super) workspace: Option<PathBuf>,
+    /// raftlab's compiler for it, once its checksum has been compared.
+    pub(super) sound_compiler: Arc<OnceLock<PathBuf>>,
 }
 
 impl Toolchain {
@@ -111,6 +114,7 @@ impl Toolchain {
             cache: cache.into(),
             modules: modules.into(),
             proxy: proxy.to_owned(),
+            sound_compiler: Arc::default(),
             downloads: rest.iter().take(OF_DOWNLOADS.len()).map(|value| (*value).to_owned()).collect(),
             workspace: rest.get(OF_DOWNLOADS.len()).map(PathBuf::from).filter(|file| file.is_absolute()),
         })

@@ -35,9 +35,13 @@ use wasmparser::{BinaryReaderError, BlockType, FunctionBody, Operator};
 
 use super::outline::{Change, encoded};
 
-/// Returns the changes that make the jumps of a function direct.
-pub(super) fn changes(body: &FunctionBody<'_>) -> Result<Vec<Change>, BinaryReaderError> {
-    let mut function = Function::read(body)?;
+/// Returns the changes that make the jumps of a function direct. Reading takes most of the time, so `replace` can change
+/// other instructions in the same pass.
+pub(super) fn changes(
+    body: &FunctionBody<'_>,
+    replace: impl Fn(&Operator<'_>) -> Option<Vec<u8>>,
+) -> Result<Vec<Change>, BinaryReaderError> {
+    let mut function = Function::read(body, replace)?;
     if let Some(Switch { at, is_used: false, .. }) = function.switch {
         // Each start of a loop takes time, because wasmtime counts instructions there.
         function.changes.push((at..at + 1, vec![BLOCK]));
@@ -61,6 +65,28 @@ struct Switch {
     is_used: bool,
 }
 
+/// What a jump needs to know about an instruction before it.
+#[derive(Clone, Copy)]
+enum Earlier {
+    Block,
+    Constant(i32),
+    Get { variable: u32, start: usize },
+    Set(u32),
+    Other,
+}
+
+impl Earlier {
+    fn of(instruction: &Operator<'_>, start: usize) -> Earlier {
+        match *instruction {
+            Operator::Block { .. } => Earlier::Block,
+            Operator::I32Const { value } => Earlier::Constant(value),
+            Operator::LocalGet { local_index } => Earlier::Get { variable: local_index, start },
+            Operator::LocalSet { local_index } => Earlier::Set(local_index),
+            _ => Earlier::Other,
+        }
+    }
+}
+
 /// What has been read of a function.
 #[derive(Default)]
 struct Function {
@@ -74,26 +100,34 @@ struct Function {
 }
 
 impl Function {
-    fn read(body: &FunctionBody<'_>) -> Result<Function, BinaryReaderError> {
+    fn read(
+        body: &FunctionBody<'_>,
+        replace: impl Fn(&Operator<'_>) -> Option<Vec<u8>>,
+    ) -> Result<Function, BinaryReaderError> {
         let mut function = Function::default();
         // The body is a block, too.
         function.open();
         let mut code = body.get_operators_reader()?;
-        let mut before = [(Operator::Nop, 0), (Operator::Nop, 0)];
+        let mut before = [Earlier::Other; 2];
         while !code.eof() {
-            let (instruction, at) = code.read_with_offset()?;
-            function.visit(&instruction, at..code.original_position(), &before)?;
-            before = [std::mem::replace(&mut before[1], (Operator::Nop, 0)), (instruction, at)];
+            let start = code.original_position();
+            let instruction = code.read()?;
+            let bytes = start..code.original_position();
+            function.visit(&instruction, bytes.clone(), before)?;
+            if let Some(new) = replace(&instruction) {
+                function.changes.push((bytes, new));
+            }
+            before = [before[1], Earlier::of(&instruction, start)];
         }
         Ok(function)
     }
 
-    /// Reads an instruction. `before` are the two instructions before it, with their places.
+    /// Reads an instruction. `before` are the two instructions before it.
     fn visit(
         &mut self,
         instruction: &Operator<'_>,
         bytes: Range<usize>,
-        before: &[(Operator<'_>, usize); 2],
+        before: [Earlier; 2],
     ) -> Result<(), BinaryReaderError> {
         let last_loop = self.last_loop.take();
         match instruction {
@@ -109,15 +143,13 @@ impl Function {
             Operator::End => {
                 self.open.pop();
             }
-            Operator::LocalGet { .. } if matches!(before[1].0, Operator::Block { .. }) => self.last_loop = last_loop,
+            Operator::LocalGet { .. } if matches!(before[1], Earlier::Block) => self.last_loop = last_loop,
             Operator::BrTable { targets } => {
                 let depths = targets.targets().chain([Ok(targets.default())]).collect::<Result<Vec<_>, _>>()?;
                 let targets: Vec<Label> = depths.iter().map(|depth| self.label(*depth)).collect();
-                if let (Some((label, at)), (Operator::LocalGet { local_index: variable }, start)) =
-                    (last_loop, &before[1])
-                {
-                    self.changes.push((*start..*start, skip_table(*variable, depths[0])));
-                    self.switch = Some(Switch { label, at, variable: *variable, targets, is_used: false });
+                if let (Some((label, at)), Earlier::Get { variable, start }) = (last_loop, before[1]) {
+                    self.changes.push((start..start, skip_table(variable, depths[0])));
+                    self.switch = Some(Switch { label, at, variable, targets, is_used: false });
                 } else {
                     targets.into_iter().for_each(|target| self.jumps(target));
                 }
@@ -130,8 +162,8 @@ impl Function {
             Operator::Br { relative_depth } => {
                 let label = self.label(*relative_depth);
                 let direct = match before {
-                    [(Operator::I32Const { value }, _), (Operator::LocalSet { local_index }, _)] => {
-                        self.direct(label, *local_index, value.cast_unsigned())
+                    [Earlier::Constant(value), Earlier::Set(variable)] => {
+                        self.direct(label, variable, value.cast_unsigned())
                     }
                     _ => None,
                 };

@@ -5,7 +5,7 @@
 use std::ops::Range;
 
 use wasm_encoder::{CodeSection, Encode as _, Module, RawSection};
-use wasmparser::{BinaryReader, BinaryReaderError, FunctionBody, Operator, Parser, Payload};
+use wasmparser::{BinaryReader, BinaryReaderError, Operator, Parser, Payload};
 
 use super::detector::Detector;
 use super::dispatcher::Dispatcher;
@@ -42,8 +42,11 @@ pub(in crate::golang) fn rewrite(module: &[u8], calls: Calls) -> Result<Vec<u8>,
             Payload::TableSection(_) | Payload::ElementSection(_) if dispatcher.is_some() => continue,
             Payload::CodeSectionStart { .. } => continue,
             Payload::CodeSectionEntry(body) => {
-                let mut changes = jumps::changes(body)?;
-                changes.extend(changed_calls(body, &indirect_call, detector.as_ref())?);
+                let changes = jumps::changes(body, |instruction| match instruction {
+                    Operator::CallIndirect { .. } => Some(indirect_call.clone()),
+                    Operator::Call { function_index } => detector.as_ref()?.call(*function_index),
+                    _ => None,
+                })?;
                 code.raw(&apply(changes, module, body.range()));
                 if outline.imports.len() + code.len() as usize == outline.functions.len() {
                     if let Some(dispatcher) = &dispatcher {
@@ -62,26 +65,6 @@ pub(in crate::golang) fn rewrite(module: &[u8], calls: Calls) -> Result<Vec<u8>,
         };
     }
     Ok(new.finish())
-}
-
-/// Returns the changes to the calls in a function.
-fn changed_calls(
-    body: &FunctionBody<'_>,
-    indirect_call: &[u8],
-    detector: Option<&Detector>,
-) -> Result<Vec<Change>, BinaryReaderError> {
-    let mut changes = Vec::new();
-    let mut code = body.get_operators_reader()?;
-    while !code.eof() {
-        let (instruction, at) = code.read_with_offset()?;
-        let new = match instruction {
-            Operator::CallIndirect { .. } => Some(indirect_call.to_vec()),
-            Operator::Call { function_index } => detector.and_then(|detector| detector.call(function_index)),
-            _ => None,
-        };
-        changes.extend(new.map(|new| (at..code.original_position(), new)));
-    }
-    Ok(changes)
 }
 
 /// Returns the new body of a function. `old` is where the module contains the old one.
