@@ -1,11 +1,11 @@
 #!/bin/sh
-# Compiles the programs of tests without optimisation. Cargo's profiles cannot tell them from the library.
-#
-# Unit tests are short, and most other tests only start raftlab. Only tests/suite plays long runs in its own process.
+# Settings for raftlab's own crates in CI. Cargo's profiles cannot tell the programs of tests from the library.
 
+# Unit tests are short, and most other tests only start raftlab. Only tests/suite plays long runs in its own process.
 for argument; do
     if [ "$argument" = --test ] && [ "$CARGO_CRATE_NAME" != suite ]; then
         exec "$@" -C opt-level=0 -C debug-assertions=off
     fi
 done
-exec "$@"
+# One unit for each core. More units repeat the work for inline functions, and prevent the inlining of others.
+exec "$@" -C codegen-units=2

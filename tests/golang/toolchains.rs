@@ -14,7 +14,10 @@ fn after(solution: &Solution, command: &str) -> Ended {
 
 fn run_after(solution: &Solution, command: &str, arguments: &str) -> Ended {
     let cache = common::go_cache();
-    solution.0.shell(&format!("export XDG_CACHE_HOME='{}'; {command} && \"$PROGRAM\" {arguments}", cache.display()))
+    solution.0.shell(&format!(
+        "export RAFTLAB_COMPILER=quick XDG_CACHE_HOME='{}'; {command} && \"$PROGRAM\" {arguments}",
+        cache.display()
+    ))
 }
 
 /// Returns a command that installs a `go` which reports this version and root folder.
