@@ -1,7 +1,7 @@
 //! Decides for each test whether it fails more often than before. The failure of another test excuses nothing.
 
 use super::judgement::{Doubt, Judged, Judgement, Judgements, Kind, Need};
-use super::outcomes::{Count, TestOutcomes};
+use super::outcomes::{Checks, Count, TestOutcomes};
 use super::pairing::is_identical;
 use super::unpaired::fisher_of_counts;
 use crate::oracle::Subject;
@@ -61,8 +61,9 @@ fn can_be_broken(test: &TestOutcomes<'_>) -> bool {
     let saves_too_much = test.reported().any(|run| run.has_finding(|finding| finding.is_about(Subject::Sizes)));
     let has_passed_by_luck = test.lacks_persistence() && (old.with > 0 || saves_too_much);
     // A report needs a run of the campaign that shows the failure.
-    let has_failed = test.reported().any(|run| !run.passes);
-    old.runs > 0 && new.share() > old.share() && has_failed && !has_passed_by_luck
+    let has_failed = test.reported().any(|run| run.checks == Checks::Failed);
+    let has_old_verdict = test.old.values().any(|run| run.checks != Checks::Unknown);
+    has_old_verdict && new.share() > old.share() && has_failed && !has_passed_by_luck
 }
 
 /// Judges a test without a clear difference. If another one has that, no test needs to be blamed for a single run.
@@ -78,7 +79,7 @@ fn kind_of(test: &TestOutcomes<'_>, is_another_clear: bool) -> Option<Kind> {
         let is_broken = only_fails_now || has_collapsed;
         return Some(if is_broken { Kind::BrokenTest } else { Kind::UnclearTest });
     }
-    let works = test.new.values().all(|run| run.passes && !run.detail.lacks_persistence);
+    let works = test.new.values().all(|run| run.checks == Checks::Passed && !run.detail.lacks_persistence);
     let is_repaired = old.is_all() && works && old.runs.min(new.runs) >= ALWAYS;
     is_repaired.then_some(Kind::RepairedTest)
 }

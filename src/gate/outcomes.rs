@@ -12,11 +12,19 @@ use crate::runner::internal::{Finding, ProblemId};
 /// Further findings of a run are told apart up to this number. A damaged file can claim any.
 const FURTHER_MAX: u64 = 20;
 
+/// What the test's own checks say about a run, whatever the rules say.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Checks {
+    Passed,
+    Failed,
+    /// The run neither breaks a test nor repairs it. The gate only judges its problems.
+    Unknown,
+}
+
 pub(super) struct Outcome<'a> {
     pub(super) run: &'a Played,
     pub(super) detail: &'a Detail,
-    /// Whether it has passed the test's own checks, whatever the rules say.
-    pub(super) passes: bool,
+    pub(super) checks: Checks,
     pub(super) problems: BTreeSet<String>,
     /// Whether it was played after the campaign.
     pub(super) is_further: bool,
@@ -72,7 +80,7 @@ impl<'a> TestOutcomes<'a> {
     }
 
     pub(super) fn failures(&self) -> [Count; 2] {
-        self.count(&|run| !run.passes)
+        self.count(&|run| run.checks == Checks::Failed)
     }
 
     /// Returns whether the old code passes at least half of its runs.
@@ -137,7 +145,8 @@ impl Names {
                 run.failure.iter().cloned().chain(others).collect()
             }
         };
-        Outcome { run, detail, passes, problems, is_further }
+        let checks = if passes { Checks::Passed } else { Checks::Failed };
+        Outcome { run, detail, checks, problems, is_further }
     }
 
     fn runs_of<'a>(self, side: &'a Detailed, path: &str) -> BTreeMap<u64, Outcome<'a>> {
@@ -168,7 +177,7 @@ impl<'a> Outcomes<'a> {
             }
         }
         if sides.iter().any(|side| side.details.is_none() || side.baseline.manifest.stops_at_errors()) {
-            outcomes.count_broken_rules_as_passes();
+            outcomes.hide_checks_behind_rules();
         }
         if matches!(names, Names::WithVariables) {
             outcomes.add_short_names_of_known();
@@ -183,22 +192,28 @@ impl<'a> Outcomes<'a> {
         self.tests.iter().flat_map(TestOutcomes::reported).flat_map(|run| &run.problems).cloned().collect()
     }
 
-    /// On one side, a broken rule hides the test's verdict. As a failure of that test, it would excuse all new problems.
-    fn count_broken_rules_as_passes(&mut self) {
+    /// On one side, a broken rule hides the test's verdict. If the other side counted such runs, equal code would differ.
+    fn hide_checks_behind_rules(&mut self) {
         for one in self.tests.iter_mut().flat_map(|test| test.old.values_mut().chain(test.new.values_mut())) {
-            one.passes |= one.run.failure.as_ref().is_some_and(|failure| failure.starts_with("violated"));
+            let breaks_rule = one.run.failure.as_ref().is_some_and(|failure| failure.starts_with("violated"));
+            if breaks_rule && one.checks == Checks::Failed {
+                one.checks = Checks::Unknown;
+            }
         }
     }
 
-    /// The names of known problems have functions. Only a run with such a problem tells its name without them.
+    /// The names of known problems have functions. A name without them is known if all problems that share it are.
     fn add_short_names_of_known(&mut self) {
+        let mut exact_names: BTreeMap<&String, Vec<&String>> = BTreeMap::new();
         for run in self.tests.iter().flat_map(TestOutcomes::reported) {
             for name in &run.problems {
-                let rule = rule_of(name);
-                let exact = Vec::from_iter(run.detail.identities.iter().filter(|exact| exact.starts_with(rule)));
-                if !exact.is_empty() && exact.iter().all(|exact| self.known.contains(*exact)) {
-                    self.known.insert(name.clone());
-                }
+                let exact = run.detail.identities.iter().filter(|exact| exact.starts_with(rule_of(name)));
+                exact_names.entry(name).or_default().extend(exact);
+            }
+        }
+        for (name, exact) in exact_names {
+            if !exact.is_empty() && exact.iter().all(|exact| self.known.contains(*exact)) {
+                self.known.insert(name.clone());
             }
         }
     }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use super::details::Detail;
+use super::judgement::Kind;
 use super::{Collector, Detailed, Need, Thresholds, Verdict, compare_detailed, judge_changes};
 use crate::base::{Instant, Seed};
 use crate::lab::Wording;
@@ -88,6 +89,10 @@ fn verdict(tests: &[[Behaviour; 2]], manifest: &Manifest, seed: u64, rounds: usi
 
 fn compared(sides: [&Detailed; 2]) -> Verdict {
     compare_detailed(sides, ["old", "new"], &Thresholds::default(), true).expect("they are comparable").verdict()
+}
+
+fn kinds(sides: [&Detailed; 2]) -> Vec<Kind> {
+    judge_changes(sides, "old", &Thresholds::default()).all.iter().map(|one| one.judgement.kind).collect()
 }
 
 /// Returns a campaign of one test with exactly these runs.
@@ -196,6 +201,38 @@ fn known_problem_stays_known_if_the_baseline_lacks_functions() {
         old.program.known_problems = [known.to_owned()].into();
         assert_eq!(compared([&old, &new]), expected, "{known}");
     }
+}
+
+#[test]
+fn known_panic_excuses_none_in_another_run() {
+    let (manifest, panics) = (manifest(1, 3), Behaviour { check: "panic", ..FAILS });
+    let mut old = side_with(&manifest, &[PASSES, PASSES, PASSES.breaking("goroutine leak", 1)]);
+    last_detail(&mut old).identities.clear();
+    old.program.known_problems = ["panic in Make".to_owned()].into();
+    for (second, expected) in [("panic in Make", false), ("panic in Start", true)] {
+        let mut new = side_with(&manifest, &[PASSES, panics, panics]);
+        let details = new.details.iter_mut().flatten().flat_map(|test| test.values_mut());
+        for (detail, name) in details.zip(["panic in Make", second]) {
+            detail.identities = [name.to_owned()].into();
+        }
+        assert_eq!(kinds([&old, &new]).contains(&Kind::NewProblem), expected, "{second}");
+    }
+}
+
+#[test]
+fn run_that_ends_at_a_rule_neither_repairs_a_test_nor_shows_that_it_has_worked() {
+    let mut manifest = manifest(1, 5);
+    manifest.rules = manifest.failing_rules().to_owned();
+    let failing = side_with(&manifest, &[FAILS; 5]);
+    let mut stopped = side_with(&manifest, &[PASSES.breaking("vote uniqueness", 1); 5]);
+    assert!(kinds([&failing, &stopped]).contains(&Kind::RepairedTest));
+
+    for detail in stopped.details.iter_mut().flatten().flat_map(|test| test.values_mut()) {
+        detail.only_breaks_rules = false;
+    }
+    assert!(!kinds([&failing, &stopped]).contains(&Kind::RepairedTest));
+    let backwards = kinds([&stopped, &failing]);
+    assert!(backwards.contains(&Kind::NewProblem) && !backwards.contains(&Kind::BrokenTest));
 }
 
 #[test]

@@ -108,7 +108,7 @@ fn gate_with_edited(bench: &Bench, tests: &str, edit: impl Fn(&mut Value)) -> En
     let command = format!("$PROGRAM test {tests} -n 5 --traces none --verdict-only");
     bench.shell(&format!("{command} --save-baseline base.json"));
     let mut file: Value = serde_json::from_slice(&fs::read(bench.path("base.json")).unwrap()).unwrap();
-    file["manifest"]["implementation"] = json!("another program");
+    *file.pointer_mut("/campaign/implementation").unwrap() = json!("another program");
     for test in file["tests"].as_array_mut().unwrap() {
         test["runs"].as_array_mut().unwrap().iter_mut().for_each(|run| run[1] = json!("0"));
     }
