@@ -10,7 +10,7 @@
 //! | `forward` | Passes a command on to the user's crate |
 //! | `until_new` | The beginning and the end of `--until-new` |
 //! | `single_run`, `last_problem` | The run that `raftlab replay`, `shrink` and `view` repeat |
-//! | `questions` | `raftlab replay --writes`, `--code` and `--line` |
+//! | `questions` | `raftlab replay --writes`, `--code`, `--line` and `--goroutines` |
 //! | `answer`, `experiment` | The end of `raftlab check` and of a gate |
 //! | `view` | Options for viewing traces as text |
 //! | `diagram`, `drawings` | `raftlab view`, and the diagrams beside a report |

@@ -43,6 +43,19 @@ pub(crate) struct Wait {
     pub(crate) since: Instant,
 }
 
+/// A goroutine of the solution between two steps.
+#[derive(Clone, Debug)]
+#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only Go has goroutines"))]
+pub(crate) struct Parked {
+    /// None for the clerks.
+    pub(crate) server: Option<Incarnation>,
+    pub(crate) stack: Stack,
+    /// Such as `a message on a channel`, or the name of a lock.
+    pub(crate) awaits: String,
+    pub(crate) holds: Vec<String>,
+    pub(crate) since: Instant,
+}
+
 /// Looks into a server, or into the clerks.
 pub(crate) trait Probe {
     fn deadlock(&self) -> Option<Observation>;
@@ -52,6 +65,9 @@ pub(crate) trait Probe {
 
     /// Returns nothing unless the run records acts.
     fn waits(&self) -> Vec<Wait>;
+
+    /// Returns nothing unless the run records acts.
+    fn goroutines(&self) -> Vec<Parked>;
 }
 
 /// Maximum number of observations in a run.
@@ -113,6 +129,10 @@ impl Concurrency {
 
     pub(crate) fn computing(&self) -> Vec<Fact> {
         self.probes.borrow().iter().filter_map(|probe| probe.upgrade()?.computing()).collect()
+    }
+
+    pub(crate) fn goroutines(&self) -> Vec<Parked> {
+        self.probes.borrow().iter().filter_map(Weak::upgrade).flat_map(|probe| probe.goroutines()).collect()
     }
 
     pub(crate) fn waits(&self) -> Vec<Wait> {

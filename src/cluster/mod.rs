@@ -81,7 +81,7 @@ pub use actions::Retry;
 pub(crate) use checks::{Check, Demand};
 pub use circumstances::{Circumstances, Phase};
 pub use cluster::{Cluster, Figures};
-pub(crate) use concurrency::{Concurrency, Observation, Wait, Waiter};
+pub(crate) use concurrency::{Concurrency, Observation, Parked, Wait, Waiter};
 pub use deadlock::Deadlocked;
 pub(crate) use deployment::Deployment;
 pub(crate) use factory::Factory;

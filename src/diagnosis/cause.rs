@@ -10,7 +10,7 @@ pub(super) fn causes<'a>(mut wrong: &'a [WrongStep], data: &[Datum], at: Instant
     loop {
         let (data, at) = chain.last().map_or((data, at), |effect| (&effect.uses, effect.step.at));
         let rank = |(place, step): (usize, &WrongStep)| {
-            let datum = data.iter().position(|datum| step.has_spoiled(*datum, at))?;
+            let datum = step.damage().reaches(data, at)?;
             Some((!step.is_certain, datum, place))
         };
         let Some((.., place)) = wrong.iter().enumerate().filter_map(rank).min() else { break };

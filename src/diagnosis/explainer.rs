@@ -76,7 +76,7 @@ impl<'a> Explainer<'a> {
     }
 
     pub(super) fn at_statement(&self, statement: &Statement, says: &str) -> Option<Location> {
-        self.at_stack(&statement.act.stack, statement.at, says)
+        Some(self.at_stack(&statement.act.stack, statement.at, says)?.by(statement.actor()))
     }
 
     /// Returns the declaration of a function in a folder or a file whose name begins with `within`.
@@ -128,6 +128,7 @@ impl Diagnosis {
             self.field = other.field;
         }
         self.step = self.step.or(other.step);
+        self.follows_delivery |= other.follows_delivery;
         self.notes.extend(other.notes);
         self.story.extend(other.story);
         other.locations.into_iter().fold(self, |all, line| all.line(Some(line)))

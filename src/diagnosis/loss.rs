@@ -25,6 +25,7 @@ pub(super) fn has_reached(loss: &Finding, diagnosis: &Diagnosis, history: Option
     let (field, encoder) = match loss.evidence.first() {
         // What a server does with a committed command does not depend on a reply.
         Some(Fact::ReplyReused { .. }) if matches!(duty, Some(Duty::RecogniseCopy | Duty::StoreValue)) => return false,
+        Some(Fact::ReplyReused { place, .. }) if is_elsewhere(&SourcePlace::parse(place), diagnosis) => return false,
         Some(Fact::ReplyReused { field, .. }) => (field, None),
         Some(Fact::LowerCaseField { owner, field, .. }) if listing.is_inert(&format!("{owner}.{field}")) => {
             return false;
@@ -52,6 +53,15 @@ pub(super) fn has_reached(loss: &Finding, diagnosis: &Diagnosis, history: Option
     // A field that gob has left out is zero. So a line that has read no zero has used another value of that name.
     let mut fitting = wrong.step.accesses.iter().filter(|access| access.was_zero || encoder.is_none());
     has_decoded || fitting.any(|access| listing.line_at(&access.stack[0]).is_some_and(reads))
+}
+
+/// A reply stays in the code that has made the `call`. Returns whether a diagnosis is about other code.
+fn is_elsewhere(call: &SourcePlace, diagnosis: &Diagnosis) -> bool {
+    let Some(first) = diagnosis.locations.first() else { return false };
+    if call.is_in_raft() {
+        return diagnosis.step.is_some() && !first.source().is_in_raft();
+    }
+    diagnosis.locations.iter().all(|line| *line.file != *call.file)
 }
 
 /// Returns whether a step has got a request that the line `call` has sent, or its reply.

@@ -34,7 +34,7 @@ impl Explainer<'_> {
             finding.evidence.iter().filter(|fact| !matches!(fact, Fact::Stalled { .. })).collect();
         // In a race, the side without a lock has to change.
         facts.order_by_key(|fact| match fact {
-            Fact::Accessed { locks, encodes, .. } => (!locks.is_empty(), !encodes),
+            Fact::Accessed { encodes, .. } => (!fact.is_unprotected_in(&finding.evidence), !encodes),
             _ => (false, false),
         });
         for fact in facts {

@@ -1,20 +1,25 @@
 //! Follows a value back to the statement that has written it, which can be many steps earlier.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::explainer::Explainer;
 use super::path::{Choice, choice};
-use super::record::{Statement, Step};
-use super::selectors::changing;
+use super::record::{Delivery, Statement, Step};
+use super::selectors::{actor, changing};
 use super::words::{change, name, occasion};
 use super::wrong_step::Selector;
-use crate::base::{Index, Instant, ServerId};
+use crate::base::{Index, Instant, ServerId, SourcePlace};
 use crate::runner::internal::{Datum, Diagnosis, Duty, Location};
 use crate::sources::Line;
+use crate::trace::RpcKind;
 use crate::trace::internal::{Access, Effect, Usage, Variable};
 
-/// Number of last changes of an index that a report without a wrong step lists.
+/// Number of last changes of a variable that a report without a wrong step lists.
 const HISTORY: usize = 2;
+
+/// Number of later steps of a server in which another goroutine is searched.
+const LATER: usize = 200;
 
 /// Handlers that queue at the lock are one step. Returns the change that the last of them has made up to an instant.
 fn change_among_handlers(step: &Step, variable: Variable, at: Instant) -> Option<&Statement> {
@@ -24,11 +29,26 @@ fn change_among_handlers(step: &Step, variable: Variable, at: Instant) -> Option
     step.statements.iter().filter(|one| one.at == last.at).find(lowers).or(Some(last))
 }
 
+/// Returns whether a line sets the index or the content of an `ApplyMsg`. The course has named these fields.
+fn makes_message(line: &Line<'_>) -> bool {
+    let is_of_message =
+        |field: &String| ["Command", "CommandIndex", "Snapshot", "SnapshotIndex"].contains(&field.as_str());
+    line.owner.applies && line.syntax.writes.iter().any(is_of_message)
+}
+
 impl Explainer<'_> {
     /// Chooses the line of a selector, and returns it with the step in which it has run.
     pub(super) fn follow<'s>(&'s self, step: &'s Step, selector: Selector) -> Option<(&'s Step, Choice)> {
         match selector {
-            Selector::Stored(index) => self.storing(step, index),
+            Selector::Stored(index) => self.unusual_maker(step).or_else(|| self.storing(step, index)),
+            Selector::Queued(delivery) => self.queueing(step, delivery),
+            Selector::Counted => {
+                let timed = self.since(step).rev().filter(|later| later.inputs.is_empty()).take(LATER);
+                std::iter::once(step).chain(timed).find_map(|later| Some((later, self.count(later)?)))
+            }
+            Selector::Applier => {
+                self.since(step).rev().take(LATER).chain([step]).find_map(|later| Some((later, self.applier(later)?)))
+            }
             Selector::Skipped(index) => self.skipping(step, index).or_else(|| self.skipping_at_start(step, index)),
             _ => Some((step, self.choose(step, selector)?)),
         }
@@ -38,6 +58,40 @@ impl Explainer<'_> {
     fn up_to<'s>(&'s self, step: &'s Step) -> impl Iterator<Item = &'s Step> {
         let earlier = self.steps.iter().rev().filter(|other| other.server == step.server && other.number < step.number);
         std::iter::once(step).chain(earlier.map(|other| &**other))
+    }
+
+    /// Returns the statements of a step that have made a message for the service, the last one first.
+    fn makers<'s>(&'s self, step: &'s Step) -> impl Iterator<Item = &'s [SourcePlace]> {
+        let stacks = step.accesses.iter().rev().map(|access| &access.stack[..]);
+        stacks.filter_map(|stack| Some(&stack[stack.iter().position(|place| self.line_is(place, makes_message))?..]))
+    }
+
+    /// Chooses a statement that has made a wrong message, if other statements have made all earlier ones.
+    fn unusual_maker<'s>(&'s self, step: &'s Step) -> Option<(&'s Step, Choice)> {
+        let earlier = self.steps.iter().filter(|other| other.number < step.number && other.server == step.server);
+        let usual = BTreeSet::from_iter(earlier.flat_map(|other| self.makers(other)).map(|stack| &stack[0]));
+        let stack = self.makers(step).find(|stack| !usual.is_empty() && !usual.contains(&stack[0]))?;
+        Some((step, choice(stack, format!("{} made a message for its service here for the first time", step.server))?))
+    }
+
+    /// Chooses the statement that has made a message which was already old, and which another goroutine has delivered.
+    fn queueing<'s>(&'s self, later: &'s Step, delivery: Delivery) -> Option<(&'s Step, Choice)> {
+        let index = Some(delivery.index());
+        let has_its_index = |step: &&Step| match delivery {
+            Delivery::Command { .. } => step.statements.iter().any(|one| {
+                one.changed(Variable::Applied).is_some_and(|[before, after]| before < index && index <= after)
+            }),
+            _ => step
+                .received_requests()
+                .any(|rpc| rpc.call.kind == RpcKind::InstallSnapshot && rpc.last_index() == index),
+        };
+        let step = self.up_to(later).find(has_its_index)?;
+        self.up_to(step).find(|earlier| earlier.before.applied >= index)?;
+        let send = later.statements.iter().rfind(|one| matches!(one.act.effect, Effect::Applies(_)))?;
+        let is_of_sender =
+            |place: &SourcePlace| send.act.stack.first().is_some_and(|own| self.are_in_one_function(own, place));
+        let stack = self.makers(step).find(|stack| !stack.iter().any(is_of_sender))?;
+        Some((step, choice(stack, format!("{} made that message here {}", step.server, occasion(step)))?))
     }
 
     fn storing<'s>(&'s self, later: &'s Step, index: Index) -> Option<(&'s Step, Choice)> {
@@ -120,11 +174,8 @@ impl Explainer<'_> {
             && let Some(statement) = change_among_handlers(step, variable, at)
         {
             let place = self.outside(&statement.act.stack, Line::is_in_setter).first()?;
-            return Some(diagnosis.on(server).line(self.at_place(
-                place,
-                Some(statement.at),
-                &change(statement, self.terms),
-            )));
+            let line = self.at_place(place, Some(statement.at), &change(statement, self.terms));
+            return Some(diagnosis.on(server).line(line.map(|line| line.by(statement.actor()))));
         }
         if let Some(Selector::Decided(variable)) = selector_in(step)
             && changing(step, variable).is_some_and(|statement| self.stale_reply(step, statement).is_some())
@@ -132,7 +183,12 @@ impl Explainer<'_> {
             diagnosis =
                 Diagnosis::missed(Duty::IgnoreStaleReply, format!("{server} acted on a reply of an earlier term"));
         }
-        Some(diagnosis.on(server).line(self.at_place(&found.stack[0], Some(step.end), &found.says)))
+        let actor = actor(step, selector_in(step)?, &found.stack);
+        Some(
+            diagnosis
+                .on(server)
+                .line(self.at_place(&found.stack[0], Some(step.end), &found.says).map(|line| line.by(actor))),
+        )
     }
 
     /// Returns the statement that has last shortened a log of these servers, if raftlab could not compare that step.
@@ -144,11 +200,13 @@ impl Explainer<'_> {
         self.at_place(&stack[0], Some(step.end), &format!("{says}; raftlab cannot check where the log begins"))
     }
 
-    /// Lists the last changes of an index, and returns its name in the code. This is for a finding without a known wrong step.
+    /// Lists the last changes of a variable, and returns its name in the code. This is for a finding without a known wrong step.
     pub(super) fn history_of(&self, datum: Datum) -> Option<(Vec<String>, String)> {
         let Datum::Memory(server, variable) = datum else { return None };
         let field = match variable {
-            Variable::Commit | Variable::Applied | Variable::Base => name(variable, self.terms),
+            Variable::Term | Variable::Vote | Variable::Commit | Variable::Applied | Variable::Base => {
+                name(variable, self.terms)
+            }
             // In a group, the code has other numbers for the servers than the report.
             Variable::Next(_) => self.terms.variable("next_index"),
             Variable::Match(_) => self.terms.variable("match_index"),

@@ -6,7 +6,9 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::OrderBy as _;
-use crate::oracle::{Rank, properties};
+use crate::cluster::Check;
+use crate::fact::internal::Fact;
+use crate::oracle::{Rank, Subject, properties};
 use crate::runner::internal::{Diagnosis, Kind, Location, Mode, NOT_WRITTEN, Piece, ProblemId, Summary, Symptom};
 
 /// One mistake, as far as raftlab can tell.
@@ -29,11 +31,14 @@ pub(crate) struct Problem<'a> {
 pub(crate) enum Harm {
     Unwritten,
     FailsCourseTest,
+    /// A client has got a wrong result, or none.
+    SeenByClient,
     LosesData,
     LeavesNoVerdict,
     FailsTest,
     Race,
     BreaksLimit,
+    AgainstHandout,
     ErrorInLaterPart,
     /// A warning that `--strict` has made an error.
     StrictWarning,
@@ -95,9 +100,16 @@ impl<'a> Problem<'a> {
         // A failed check has the same rank as a rule of safety, and passes it on to its cause.
         let is_rule = |symptom: &Symptom| properties(&symptom.finding.rule).is_some();
         let breaks_safety = self.all_symptoms().any(|symptom| is_rule(symptom) && symptom.rank == Rank::Safety);
+        let errors = || self.all_symptoms().filter(|symptom| symptom.rank != Rank::Warning);
+        let is_of_handout = |symptom: &Symptom| {
+            symptom.result.run.profile.has_course_interface
+                && properties(&symptom.finding.rule).is_some_and(|rule| rule.is_of_handout)
+        };
         match self.rank {
             _ if self.unwritten.is_some() => Harm::Unwritten,
             Rank::CourseFailure => Harm::FailsCourseTest,
+            _ if errors().any(is_seen_by_client) => Harm::SeenByClient,
+            Rank::Safety | Rank::Limit if errors().all(is_of_handout) => Harm::AgainstHandout,
             Rank::Safety if is_rule(self.lead()) && breaks_safety => Harm::LosesData,
             Rank::Safety if self.all_symptoms().any(|symptom| symptom.finding.has_ended_run()) => Harm::LeavesNoVerdict,
             Rank::Safety => Harm::FailsTest,
@@ -107,6 +119,26 @@ impl<'a> Problem<'a> {
             Rank::Warning if self.all_symptoms().any(Symptom::has_failed_run) => Harm::StrictWarning,
             Rank::Warning => Harm::ErrorInLaterPart,
         }
+    }
+
+    /// Harm that has happened comes before harm that can happen. JSON has the released ranks, which do not tell these apart.
+    fn urgency(&self) -> (Rank, bool) {
+        match self.harm() {
+            Harm::SeenByClient => (Rank::Safety, false),
+            Harm::AgainstHandout => (Rank::Limit, true),
+            _ => (self.rank, true),
+        }
+    }
+
+    /// Returns whether it is a wrong message of Raft that has reached a failure of the service.
+    fn has_misled(&self, other: &Problem<'_>) -> bool {
+        let own = Vec::from_iter(
+            self.all_symptoms().map(|symptom| &symptom.finding).filter(|finding| finding.is_about(Subject::Applying)),
+        );
+        other.symptoms.iter().all(|(symptom, diagnosis)| {
+            diagnosis.follows_delivery
+                && symptom.result.run.findings().any(|earlier| own.iter().any(|own| own.rule == earlier.rule))
+        })
     }
 
     pub(crate) fn is_error_without_strict(&self, mode: Mode) -> bool {
@@ -127,6 +159,7 @@ impl Summary {
         let mut origins = self.origins();
         // A rule says more about a mistake than the check that fails because of it.
         origins.order_by_key(|problem| (properties(&problem.lead().finding.rule).is_none(), problem.lead().rank));
+        origins.order_by_key(|problem| problem.diagnosis().follows_delivery);
         origins.order_by_key(|problem| (!problem.is_regression(), problem.lead().rank == Rank::Warning));
         let mut problems: Vec<Problem<'_>> = Vec::new();
         for origin in origins {
@@ -222,7 +255,7 @@ impl Summary {
                 problem.unwritten,
                 problem.rank == Rank::Warning,
                 self.is_only_of_challenges(problem),
-                problem.rank,
+                problem.urgency(),
                 !problem.is_error_later,
                 self.first_part(problem.failed_tests()),
                 !problem.diagnosis().is_proven(),
@@ -258,5 +291,23 @@ impl Summary {
 /// Returns the places of the first two problems that are the same mistake.
 fn first_pair(problems: &[Problem<'_>]) -> Option<(usize, usize)> {
     let mut pairs = (0..problems.len()).rev().flat_map(|later| (0..later).map(move |earlier| (earlier, later)));
-    pairs.find(|(earlier, later)| problems[*earlier].is_same_mistake(&problems[*later]))
+    pairs.find(|(earlier, later)| {
+        let (earlier, later) = (&problems[*earlier], &problems[*later]);
+        earlier.has_misled(later) || earlier.is_same_mistake(later)
+    })
+}
+
+fn is_seen_by_client(Symptom { finding, .. }: &Symptom) -> bool {
+    if let Some(rule) = properties(&finding.rule) {
+        return rule.is_of_results;
+    }
+    finding.evidence.iter().any(|fact| match fact {
+        // A deadlock takes the place of the finding that has noticed it.
+        Fact::NoticedBy { rule } => rule == Check::Completion.name(),
+        Fact::CallNotReturned { .. }
+        | Fact::CallReturned { .. }
+        | Fact::ReadOtherValue { .. }
+        | Fact::ReadOtherThanOwn { .. } => true,
+        _ => false,
+    })
 }

@@ -7,12 +7,10 @@ use super::words::{change, occasion};
 use super::wrong_step::{Selector, WrongStep};
 use crate::base::{SourcePlace, Term};
 use crate::fact::CallId;
+use crate::runner::Actor;
 use crate::runner::internal::{Diagnosis, Location};
 use crate::sources::Line;
 use crate::trace::internal::{Access, Awaited, Description, Effect, RpcKind, Usage, Variable};
-
-/// Number of later steps of a server in which another goroutine is searched.
-const LATER: usize = 200;
 
 /// Returns the statement that has changed a variable. One that has lowered it is preferred, because another often follows.
 pub(super) fn changing(step: &Step, variable: Variable) -> Option<&Statement> {
@@ -40,6 +38,26 @@ fn has_taken_part(selector: Selector, step: &Step) -> bool {
     }
 }
 
+/// Returns who has run the `stack` that a selector has chosen. Several handlers can run the same line in one step.
+pub(super) fn actor(step: &Step, selector: Selector, stack: &[SourcePlace]) -> Actor {
+    let statement = match selector {
+        Selector::Changed(variable) | Selector::Beside(variable) | Selector::Decided(variable) => {
+            changing(step, variable)
+        }
+        Selector::Unsaved(variable) => step.change_of(variable),
+        Selector::Field(call, _) | Selector::Sent(call) => step.message(call),
+        _ => None,
+    };
+    let goroutine = match selector {
+        Selector::Waits(goroutine) | Selector::Ends(goroutine) => Some(goroutine),
+        _ => statement.and_then(|statement| statement.act.history.goroutine).or_else(|| {
+            let accesses = step.accesses.iter().filter(|access| access.stack.ends_with(stack));
+            accesses.max_by_key(|access| access.has_message).map(|access| access.goroutine)
+        }),
+    };
+    Actor { server: step.server, goroutine, step: [step.at, step.end] }
+}
+
 impl Explainer<'_> {
     /// Returns the lines of a wrong step, one for each function. Then come the function that the first one relies on, and its
     /// caller if that has decided it. They follow the `earlier` ones.
@@ -52,7 +70,8 @@ impl Explainer<'_> {
                 continue;
             }
             let Some((step, Choice { stack, says })) = self.follow(step, *selector) else { continue };
-            let mut line = self.at_place(&stack[0], Some(step.end), &says);
+            let mut line =
+                self.at_place(&stack[0], Some(step.end), &says).map(|line| line.by(actor(step, *selector, &stack)));
             if is_first && position == 0 && self.has_made_wrong_value(wrong, &stack[0]) {
                 line = line.map(|line| self.underlined(line));
             }
@@ -82,7 +101,7 @@ impl Explainer<'_> {
     }
 
     /// Returns a step, and the later ones of its server.
-    fn since(&self, step: &Step) -> impl DoubleEndedIterator<Item = &Step> {
+    pub(super) fn since(&self, step: &Step) -> impl DoubleEndedIterator<Item = &Step> {
         self.steps
             .iter()
             .filter(|other| other.server == step.server && other.number >= step.number)
@@ -106,10 +125,6 @@ impl Explainer<'_> {
                 self.encoded_in_vain(step).or_else(|| self.unsaved(step.change_of(variable)?))
             }
             Selector::Used(variable) => self.last_use(step, variable),
-            Selector::Counted => {
-                let timed = self.since(step).rev().filter(|later| later.inputs.is_empty()).take(LATER);
-                std::iter::once(step).chain(timed).find_map(|later| self.count(later))
-            }
             Selector::Field(call, wanted) => {
                 let statement = step.message(call)?;
                 let (Effect::Sends(fields) | Effect::Answers(fields)) = &statement.act.effect else { return None };
@@ -143,8 +158,12 @@ impl Explainer<'_> {
                 let statement = last(|effect| matches!(effect, Effect::Applies(_)))?;
                 choice(&statement.act.stack, did("gave a message to its service"))
             }
-            // `follow` finds these in earlier steps.
-            Selector::Stored(_) | Selector::Skipped(_) => None,
+            // `follow` finds these in other steps.
+            Selector::Stored(_)
+            | Selector::Queued(_)
+            | Selector::Skipped(_)
+            | Selector::Counted
+            | Selector::Applier => None,
             Selector::SetAtStart(variable) => self.set_at_start(step, variable),
             Selector::Overwritten(variable, value) => self.overwritten(step, variable, value),
             Selector::Decoded(variable) => self.decoded(step, variable),
@@ -156,7 +175,6 @@ impl Explainer<'_> {
             Selector::Waits(goroutine) => self.wait(step, goroutine),
             Selector::LastBranch => self.last_branch(step),
             Selector::Last => self.last_statement(step),
-            Selector::Applier => self.since(step).rev().take(LATER).chain([step]).find_map(|later| self.applier(later)),
             Selector::Function(function) => choice(
                 &[self.listing.declared("raft", function)?],
                 "raftlab cannot name a single line in this function",
@@ -182,7 +200,7 @@ impl Explainer<'_> {
         };
         let locks: Vec<&str> = blocked.holds.iter().map(|(_, name)| name.as_str()).collect();
         let holding = if locks.is_empty() { String::new() } else { format!(", holding {}", locks.join(" and ")) };
-        choice(stack, format!("a goroutine of {} {verb}{holding}", step.server))
+        choice(stack, format!("a goroutine of {} {verb} (since {}){holding}", step.server, blocked.since))
     }
 
     /// Chooses the function that does other work in the step, too. Without one, it is the caller of the function with the timer.
@@ -238,12 +256,8 @@ impl Explainer<'_> {
         if let Some(old) = self.stale_reply(step, statement)
             && let Some(check) = self.check_of_reply(step, statement)
         {
-            let mut says =
+            let says =
                 format!("a check is missing: {server} acted in term {term} on a reply to a request of term {old}");
-            let read = step.accesses.iter().find(|access| access.usage == Usage::ReadsMessage);
-            if let Some(receiver) = read.and_then(|read| self.line(read.stack.last()?)) {
-                says += &format!(", which {} received", receiver.function);
-            }
             return choice(check, says);
         }
         if let Some((stack, heard)) = &history.stale_source

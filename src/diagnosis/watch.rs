@@ -129,7 +129,7 @@ pub(super) fn first_unreported<'a>(
         let is_seen = reported
             .iter()
             .flat_map(|finding| finding.data())
-            .any(|datum| !datum.is_local() && step.spoils.iter().any(|spoiled| spoiled.overlaps(datum)));
+            .any(|datum| !datum.is_local() && step.damage().reaches(&[datum], step.step.end).is_some());
         if !row.rules.iter().any(has_rule) && !is_seen && !is_consequence(wrong, place) {
             return Some(step);
         }

@@ -49,7 +49,8 @@ pub(super) fn occasion(step: &Step) -> String {
         [Input::Reply(rpc)] => format!("after the reply to {}", rpc.name()),
         [Input::Snapshot { .. }] => "while it took a snapshot".to_owned(),
         [Input::Boot] => "while it started".to_owned(),
-        _ => "before it waited again".to_owned(),
+        [] => "when no message had arrived".to_owned(),
+        _ => "while it handled several messages".to_owned(),
     }
 }
 

@@ -3,9 +3,9 @@
 use std::fmt::Display;
 use std::sync::Arc;
 
-use super::record::{State, Step};
+use super::record::{Delivery, State, Step};
 use crate::base::{Index, Instant};
-use crate::runner::internal::{Certainty, Datum, Duty, MissedDuty, Values};
+use crate::runner::internal::{Certainty, Damage, Datum, Duty, MissedDuty, Values};
 use crate::trace::{Argument, Call, Variable};
 
 /// Selects a statement of a step.
@@ -39,6 +39,8 @@ pub(super) enum Selector {
     Ends(u32),
     /// The one that has put this entry into the log, in this step or an earlier one.
     Stored(Index),
+    /// The one that has made this message, if it has then passed through a queue.
+    Queued(Delivery),
     /// The one outside of the applier that has moved `lastApplied` over this index.
     Skipped(Index),
     /// The one that has set this variable after the saved state was read.
@@ -147,6 +149,12 @@ impl WrongStep {
         self
     }
 
+    /// Adds the line at which a goroutine has begun to wait in a step.
+    pub(super) fn at_wait(mut self, wait: Option<(&Arc<Step>, u32)>) -> WrongStep {
+        self.selectors.extend(wait.map(|(step, goroutine)| (step.clone(), Selector::Waits(goroutine))));
+        self
+    }
+
     pub(super) fn using(mut self, data: impl IntoIterator<Item = Datum>) -> WrongStep {
         self.uses.extend(data);
         self
@@ -173,10 +181,9 @@ impl WrongStep {
         }
     }
 
-    /// Returns whether a datum was wrong at an instant because of this step.
-    pub(super) fn has_spoiled(&self, datum: Datum, at: Instant) -> bool {
-        let is_over = datum.is_local() && self.repaired.is_some_and(|repaired| repaired < at);
-        !is_over && self.spoils.iter().any(|spoiled| spoiled.overlaps(datum))
+    pub(super) fn damage(&self) -> Damage<'_> {
+        // Steps overlap if goroutines stall. So their order decides which one is earlier, and not their times.
+        Damage { data: &self.spoils, since: Instant::START, repaired: self.repaired }
     }
 }
 

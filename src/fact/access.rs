@@ -59,6 +59,12 @@ impl Fact {
         }
     }
 
+    /// Returns whether it is a side of this `race` that neither holds a lock nor is atomic.
+    pub(crate) fn is_unprotected_in(&self, race: &[Fact]) -> bool {
+        let Fact::Accessed { place, locks, .. } = self else { return false };
+        locks.is_empty() && !race.iter().any(|fact| matches!(fact, Fact::UsesAtomic { line } if line == place))
+    }
+
     /// Raises the numbers of all servers in the fact by `first`. In a run with several clusters, each of them numbers
     /// its servers from 0.
     pub(crate) fn renumber(&mut self, first: usize) {

@@ -60,7 +60,7 @@ facts! {
         => "{leader} led term {term}, and every server that could be reached had heard from it";
     WentToTermUndisturbed { server: Incarnation, term: Term, at: Instant }
         => "{server} went to term {term} at {at}, although nothing was crashed, cut off, lost or connected in \
-            between: its election timer was not restarted, or is shorter than the time between two heartbeats";
+            between: a server must not start an election while its leader's heartbeats arrive";
     GaveUpLeadership { server: Incarnation, at: Instant }
         => "{server} gave up its leadership at {at}, although nothing was crashed, cut off, lost or connected in \
             between";
@@ -930,4 +930,6 @@ facts! {
             `\"{setting}\" = \"{variable}\"` below `[names]` in raftlab.toml";
     HangEndedRun {}
         => "raftlab has ended the run here; `raftlab test` without a search lets it go on to the test's verdict";
+    UsesAtomic { line: String }
+        => "{line} uses sync/atomic, which only helps if every access does";
 }

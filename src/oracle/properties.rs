@@ -75,6 +75,10 @@ pub(crate) struct Properties {
     pub(crate) is_liveness: bool,
     /// Whether it judges the history of the clients, as some of the course's tests do.
     pub(crate) is_linearizability: bool,
+    /// Whether it judges what clients get, and not the state of servers.
+    pub(crate) is_of_results: bool,
+    /// Whether only the course's handout demands it. A solution that breaks it loses no data.
+    pub(crate) is_of_handout: bool,
     /// Whether libraries are exempt.
     pub(crate) is_for_students: bool,
     /// The variables of a server without which it cannot judge, besides the term.
@@ -94,6 +98,8 @@ pub(super) const fn about(subjects: &'static [Subject]) -> Properties {
         is_at_once: false,
         is_liveness: false,
         is_linearizability: false,
+        is_of_results: false,
+        is_of_handout: false,
         is_for_students: false,
         reads: Variables::NONE,
         also_reads: Variables::NONE,
@@ -126,6 +132,14 @@ impl Properties {
         Properties { is_at_once: true, ..self }
     }
 
+    pub(super) const fn of_results(self) -> Properties {
+        Properties { is_of_results: true, ..self }
+    }
+
+    pub(super) const fn of_handout(self) -> Properties {
+        Properties { is_of_handout: true, ..self }
+    }
+
     pub(super) const fn for_students(self) -> Properties {
         Properties { is_for_students: true, ..self }
     }
@@ -135,7 +149,7 @@ impl Properties {
     }
 
     pub(super) const fn linearizability(self) -> Properties {
-        Properties { is_linearizability: true, ..self }
+        Properties { is_linearizability: true, ..self.of_results() }
     }
 
     pub(crate) fn is_about(&self, subject: Subject) -> bool {

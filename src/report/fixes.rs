@@ -24,7 +24,7 @@ fn reason(change: Change, test: &str) -> String {
         Change::NotRepeated => &format!("a fix also needs its reported run, which `check {}` repeats", line(test)),
         Change::NotReached => "its runs ended too early",
         Change::TestChanged => "its test has changed",
-        Change::Unchecked => "its rule was off or blind",
+        Change::Unchecked => "its rule was off, or could not read your state",
         Change::Hidden => "runs still fail in this way, perhaps for another reason",
         Change::StepRemains { line } => &format!("no run fails for it now, but line {line} still makes the mistake"),
         Change::Unchanged => "not in these runs, but the code is the same",

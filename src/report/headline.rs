@@ -134,7 +134,7 @@ pub(crate) fn full_name(Name { finding, diagnosis, has_duty }: &Name, terms: &Te
     let id = ProblemId::with(finding, diagnosis);
     let mut name = name_of_finding(finding, diagnosis, terms);
     if *has_duty && let Some(step) = &diagnosis.step {
-        name += &format!(" (duty: {})", step.duty.name());
+        name += &format!(" (a server must {})", step.duty.name());
     }
     let is_named = |function: &&str| id.unwritten().is_some() || id.functions().next() == Some(*function);
     line(&match id.function_of_step().filter(|function| !is_named(function)) {
@@ -203,7 +203,7 @@ mod tests {
     #[test]
     fn duty_tells_two_problems_of_one_rule_and_function_apart() {
         let finding = Finding::new("vote uniqueness", vec![]);
-        assert_eq!(name(&finding, true, true), "a second vote in one term (duty: vote once), in vote");
+        assert_eq!(name(&finding, true, true), "a second vote in one term (a server must vote once), in vote");
     }
 
     #[test]

@@ -121,6 +121,8 @@ fn reason(problem: &Problem<'_>) -> &'static str {
     match problem.harm() {
         Harm::Unwritten => "not written yet",
         Harm::FailsCourseTest => "fails a course test",
+        Harm::SeenByClient => "a client saw this",
+        Harm::AgainstHandout => "the handout forbids this",
         Harm::LosesData => "can lose data",
         Harm::LeavesNoVerdict => "leaves a test without a verdict",
         Harm::FailsTest => "fails a test",

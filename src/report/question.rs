@@ -21,6 +21,10 @@ impl NextQuestion {
             return None;
         }
         let at = diagnosis.locations.first()?.at.or(finding.at)?;
+        if finding.has_open_call() && diagnosis.step.is_none() {
+            let position = format!("--to {}", finding.at?);
+            return Some(NextQuestion { options: "--goroutines".to_owned(), position, effect: "show who waits" });
+        }
         let Some((field, server)) = diagnosis.field.as_ref().zip(diagnosis.server.or(finding.servers.first().copied()))
         else {
             return Some(NextQuestion {

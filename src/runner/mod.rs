@@ -39,6 +39,7 @@ pub(crate) use results::diagnosis::{Certainty, Diagnosis, MissedDuty, Search, Va
 pub(crate) use results::duty::Duty;
 pub use results::histogram::Histogram;
 pub(crate) use results::identity::ProblemId;
+pub(crate) use results::location::Actor;
 pub use results::location::Location;
 pub(crate) use results::piece::Piece;
 pub use results::rate::{failure_rate_upper_95, runs_to_confirm};
@@ -100,7 +101,7 @@ pub(crate) mod internal {
     pub(crate) use super::results::summary::{Summary, TestSummary};
     pub(crate) use super::results::symptoms::{Group, Kind};
     pub(crate) use super::run::attempt::Played;
-    pub(crate) use super::run::data::Datum;
+    pub(crate) use super::run::data::{Damage, Datum};
     pub(crate) use super::run::determinism::confirm;
     pub(crate) use super::run::finding_line::failure_in;
     pub(crate) use super::run::outcome::{Finding, Outcome};

@@ -143,6 +143,13 @@ impl Listing {
         inert.any(|name| name == field)
     }
 
+    /// The same for the last name in a path such as `Config.Num`. Fields with one name are all inert, or none of them is.
+    #[cfg(feature = "go")]
+    pub(crate) fn is_inert_name(&self, path: &str) -> bool {
+        let mut inert = self.files.values().flat_map(|file| &file.syntax().inert_fields);
+        inert.any(|name| name.rsplit('.').next() == path.rsplit('.').next())
+    }
+
     pub(crate) fn line_at(&self, place: &SourcePlace) -> Option<Line<'_>> {
         let (name, number) = (&*place.file, place.line);
         // Cargo names the files of a workspace's member from the workspace's folder.

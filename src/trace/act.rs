@@ -208,6 +208,7 @@ pub enum Argument {
 /// What a goroutine has done before an act. Unknown stacks are empty.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct History {
+    pub(crate) goroutine: Option<u32>,
     /// The `go` statement that has started it, with its callers, and so on.
     pub(crate) started: Stack,
     /// Where it has last waited by itself, or else the goroutine that has started it.

@@ -1,11 +1,11 @@
-//! `replay --writes`, `--code` and `--line` show what ordinary prints show, and leave the run as it is.
+//! `replay --writes`, `--code`, `--line` and `--goroutines` show what ordinary prints show, and leave the run as it is.
 
 use regex::Regex;
 
 use crate::common::{Bench, Ended};
 use crate::{Solution, reference};
 
-const KEPT: &str = "the run has kept its digest";
+const KEPT: &str = "recording has not changed the run";
 const RUN: &str = "replay 3B/basic-agree --iteration 1";
 
 /// Returns the first group of each match.
@@ -133,4 +133,42 @@ fn reply_in_a_group_names_its_sender_as_the_trace_does() {
     let question = "replay 5B/shards-join-leave --iteration 1 --server 3,4,5 --writes rf.matchIndex";
     let senders = found(&answer(&Solution::new().with_services(), question), r"S(\d+)'s\s+reply");
     assert!(senders.iter().all(|sender| ["3", "4", "5"].contains(&sender.as_str())), "{senders:?}");
+}
+
+#[test]
+fn answers_about_a_deadlock_show_its_own_server() {
+    const FILE: &str = "raft/replication.go";
+    let solution = Solution::new()
+        .with(
+            FILE,
+            "\n\trf.role = Follower",
+            "\n\trf.role = Follower; if rf.me == 1 && args.LeaderCommit > 0 { rf.relock() }",
+        )
+        .with(FILE, "\t\tvar reply AppendEntriesReply", "\t\trf.relock(); var reply AppendEntriesReply");
+    solution.0.write(
+        "src/raft/relock.go",
+        "package raft\n\nfunc (rf *Raft) relock() {\n\trf.mu.Lock()\n\trf.mu.Unlock()\n}\n",
+    );
+    solution.line("test 3B/basic-agree -n 1").says(1, &["deadlock"]);
+    // The healthy leader passes the same line much later.
+    let code = answer(&solution, "replay --code");
+    assert!(found(&code, r"(?m)^[\d.]+ +(S\d)").iter().all(|server| server == "S1"), "{}", code.text());
+    found(&code, r"(?m)^(>).*rf.mu.Lock");
+
+    let waits = solution.line("replay --goroutines");
+    found(
+        &waits,
+        r"^\d+ goroutines of S1.1 at .*\n  (relock.go:4) in relock: waits for rf.mu \(since 000.*holding rf.mu\n +from replication.go",
+    );
+    found(&waits, r"in AppendEntries: (\d\d+) wait for rf.mu");
+    let early = solution.line("replay --goroutines --server 2 --to 0.1");
+    assert_eq!(found(&early, r"waits for (.*) \("), ["the end of a sleep", "a Signal or a Broadcast"]);
+}
+
+#[test]
+fn panic_keeps_its_message_if_a_deferred_call_waits_for_ever() {
+    let panics = "rf.mu.Lock(); defer rf.GetState(); switch len(rf.peers) { case 3: panic(\"three\"); case 5: _ = command.(bool) }";
+    let solution = Solution::new().beginning("raft/raft.go", "isLeader bool)", panics);
+    solution.test("basic-agree").says(1, &["panic: three", "in Start", "a deferred call then waits"]);
+    solution.test("fail-no-agree").says(1, &["panic: interface conversion"]);
 }

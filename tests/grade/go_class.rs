@@ -103,7 +103,7 @@ fn feedback_states_a_cause_once_and_its_commands_work() {
         let at_home = "export PATH=$(dirname \"$PROGRAM\"):$PATH";
         school.shell(&format!("{at_home}; cd {folder} && {command}")).says(1, &["VIOLATED 3A/", "heartbeat rate"]);
         let question = page.lines().find_map(|line| line.trim().strip_prefix("debug   ")).expect("there is one");
-        school.shell(&format!("{at_home}; cd {folder} && {question}")).says(1, &["has kept its digest"]);
+        school.shell(&format!("{at_home}; cd {folder} && {question}")).says(1, &["has not changed the run"]);
     }
 }
 

@@ -9,7 +9,7 @@ const OF_TRACE: [&str; 9] =
 
 #[derive(clap::Args)]
 #[command(next_help_heading = "Questions about a lab in Go (--server and --to choose another place than the problem)")]
-#[command(group = clap::ArgGroup::new("question").args(["writes", "code", "line"]).conflicts_with_all(OF_TRACE))]
+#[command(group = clap::ArgGroup::new("question").args(["writes", "code", "line", "goroutines"]).conflicts_with_all(OF_TRACE))]
 pub(in crate::cli) struct QuestionArgs {
     /// Who wrote this? Show the last changes of a field, such as `rf.nextIndex[0]` or `kv.data`.
     #[arg(long, value_name = "FIELD")]
@@ -34,11 +34,15 @@ pub(in crate::cli) struct QuestionArgs {
     /// With --line, only show the times at which this condition in Go held.
     #[arg(long = "if", value_name = "CONDITION", requires = "line", conflicts_with_all = ["writes", "code"])]
     pub(in crate::cli) condition: Option<String>,
+
+    /// Who waits? Show where each goroutine is, what it waits for, and since when.
+    #[arg(long, conflicts_with_all = ["from", "sender", "eval", "condition"])]
+    pub(in crate::cli) goroutines: bool,
 }
 
 impl QuestionArgs {
     pub(in crate::cli) fn is_asked(&self) -> bool {
-        !self.writes.is_empty() || self.code.is_some() || self.line.is_some()
+        !self.writes.is_empty() || self.code.is_some() || self.line.is_some() || self.goroutines
     }
 }
 

@@ -43,11 +43,13 @@ impl Spot {
                 Fact::Accessed { place, locks, .. } => locks.is_empty() && SourcePlace::parse(place) == own,
                 _ => false,
             };
-            Reported { lacks_lock: finding.evidence.iter().any(is_unlocked), place: own }
+            let goroutine = line.actor.and_then(|actor| Some((actor.goroutine?, actor.step[0])));
+            Reported { goroutine, lacks_lock: finding.evidence.iter().any(is_unlocked), place: own }
         };
+        let server = first.and_then(|line| line.actor).map(|actor| actor.server.server).or(diagnosis.server);
         Some(Spot {
             at: first.and_then(|line| line.at).or(finding.at)?,
-            servers: diagnosis.server.map_or_else(|| finding.servers.clone(), |server| vec![server]),
+            servers: server.map_or_else(|| finding.servers.clone(), |server| vec![server]),
             place: first.map(reported),
         })
     }
@@ -59,11 +61,28 @@ impl Spot {
     }
 }
 
-fn play(single: &SingleRun, config: &RunConfig, sink: Option<Rc<RefCell<dyn Sink>>>) -> Run {
+pub(super) fn play(single: &SingleRun, config: &RunConfig, sink: Option<Rc<RefCell<dyn Sink>>>) -> Run {
     play_watched(&single.test, config, single.seed, sink, single.patience, |_| {
         output::error("a step of this run does not end in time; a longer --stuck-after waits for it");
         std::process::exit(Exit::Failed as i32);
     })
+}
+
+/// Returns the problem that the user has asked for, or else all problems of the run.
+pub(super) fn problems_of(single: &SingleRun, run: &Run) -> Vec<(Finding, Diagnosis)> {
+    if let Some(finding) = single.wanted(run) {
+        let diagnosis = single.diagnosis.clone().unwrap_or_else(|| single.locate(&run.focused_on(finding)));
+        return vec![(finding.clone(), diagnosis)];
+    }
+    let summary = single.diagnose(&single.result(run.clone()));
+    summary.problems().iter().map(|problem| (problem.lead().finding.clone(), problem.diagnosis().clone())).collect()
+}
+
+pub(super) fn exit_of(single: &SingleRun, run: Run) -> Exit {
+    if single.is_error && single.wanted(&run).is_some() {
+        return Exit::Failed;
+    }
+    Exit::of(Verdict::of_runs(&summary_of(&single.result(run))).status)
 }
 
 impl<'a> Inquiry<'a> {
@@ -73,15 +92,11 @@ impl<'a> Inquiry<'a> {
         Inquiry { single, probed, run, second: None }
     }
 
-    /// Returns that of the problem that the user has asked for, or else those of all problems of the run.
     pub(super) fn spots(&self) -> Vec<Spot> {
-        let single = self.single;
-        if let Some(finding) = single.wanted(&self.run) {
-            let diagnosis = single.diagnosis.clone().unwrap_or_else(|| single.locate(&self.run.focused_on(finding)));
-            return Vec::from_iter(Spot::of(finding, &diagnosis));
-        }
-        let summary = single.diagnose(&single.result(self.run.clone()));
-        summary.problems().iter().filter_map(|problem| Spot::of(&problem.lead().finding, problem.diagnosis())).collect()
+        problems_of(self.single, &self.run)
+            .iter()
+            .filter_map(|(finding, diagnosis)| Spot::of(finding, diagnosis))
+            .collect()
     }
 
     /// Returns the servers and the time that the user has chosen, and otherwise those of the problem.
@@ -116,7 +131,7 @@ impl<'a> Inquiry<'a> {
         let (digest, second) = (self.run.digest, self.second.unwrap_or(Digest::EMPTY));
         self.single.warn_if_changed(&self.run);
         if self.is_same_run() {
-            output::say(&format!("the run has kept its digest {digest}"));
+            output::say(&format!("recording has not changed the run (digest {digest})"));
         } else {
             let (cause, advice) = if has_expressions {
                 ("an expression or its recording", "; use one that changes nothing and takes no lock")
@@ -127,10 +142,7 @@ impl<'a> Inquiry<'a> {
                 "{cause} has changed the run (digest {second} instead of {digest}), so the answer may not fit the report{advice}"
             ));
         }
-        if self.single.is_error && self.single.wanted(&self.run).is_some() {
-            return Exit::Failed;
-        }
-        Exit::of(Verdict::of_runs(&summary_of(&self.single.result(self.run))).status)
+        exit_of(self.single, self.run)
     }
 }
 

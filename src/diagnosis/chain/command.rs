@@ -146,7 +146,8 @@ impl<'a> Chain<'a> {
             // The mistake can be in the counting, or in the code that applies.
             return Some(WrongStep::doubtful(step, Duty::Commit, what).using([Datum::entry(index)]));
         }
-        let wrong = WrongStep::doubtful(step, Duty::Commit, what).at([
+        let worker = self.idle_worker(step, |done| done.change_of(Commit).filter(|_| done.after.leads()));
+        let wrong = WrongStep::doubtful(step, Duty::Commit, what).at_wait(worker).at([
             Selector::Changed(Commit),
             Selector::Counted,
             Selector::Used(Commit),
@@ -215,12 +216,14 @@ impl<'a> Chain<'a> {
                 format!("has entries that {follower} lacks, but only sends it heartbeats"),
             )
             .also_at(sender, [Selector::Field(call, Argument::Entries), Selector::Used(next), Selector::Sent(call)]),
-            Some(true) => {
-                WrongStep::doubtful(step, Duty::CountReply, format!("sends {follower} again what it has accepted"))
-                    .at(reaction)
-                    .also_at(sender, [Selector::Used(next)])
-                    .also_at(handler, [Selector::LastBranch])
-            }
+            Some(true) => WrongStep::doubtful(
+                step,
+                Duty::CountReply,
+                format!("keeps sending entries that {follower} has already accepted"),
+            )
+            .at(reaction)
+            .also_at(sender, [Selector::Used(next)])
+            .also_at(handler, [Selector::LastBranch]),
             Some(false) => WrongStep::doubtful(
                 step,
                 Duty::BackUp,

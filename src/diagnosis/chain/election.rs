@@ -148,6 +148,7 @@ impl Chain<'_> {
             self.servers.len()
         );
         let wrong = WrongStep::doubtful(step, Duty::CountVotes, what)
+            .at_wait(self.idle_worker(step, |won| won.change_of(Role).filter(|_| won.begins_to_lead())))
             .at([Selector::Used(Next(last.call.to)), Selector::LastBranch])
             .also_at(in_term().last(), [Selector::Changed(Term)])
             .also_at(self.handler(last.call), [Selector::Field(last.call, Argument::Term), Selector::Sent(last.call)]);
@@ -253,7 +254,7 @@ impl Chain<'_> {
         let mut wrong = WrongStep::doubtful(last, Duty::SendHeartbeats, what);
         match (self.stuck_sender(step, rpc.call), self.returned_sender(step, rpc.call)) {
             (Some((waiting, goroutine, awaited)), _) if awaited != Awaited::Sleep => {
-                wrong = wrong.also_at(Some(waiting), [Selector::Waits(goroutine)]);
+                wrong = wrong.at_wait(Some((waiting, goroutine)));
                 let note = "a call to a server that is away can take seconds, so heartbeats must not wait for it";
                 wrong.note = (awaited == Awaited::Call).then_some(note);
             }

@@ -36,6 +36,8 @@ const STANDSTILL: Duration = Duration::from_secs(10);
 /// The steps of one group of servers up to a finding.
 pub(super) struct Chain<'a> {
     steps: Vec<&'a Arc<Step>>,
+    /// The steps of all servers. They show how the code normally works.
+    all: &'a [Arc<Step>],
     pub(super) servers: Vec<ServerId>,
     end: Instant,
     terms: &'a Terms,
@@ -51,10 +53,10 @@ pub(super) fn has_old_call(finding: &Finding) -> bool {
 }
 
 impl<'a> Chain<'a> {
-    pub(super) fn new(steps: &'a [Arc<Step>], finding: &Finding, group_size: usize, terms: &'a Terms) -> Chain<'a> {
+    pub(super) fn new(all: &'a [Arc<Step>], finding: &Finding, group_size: usize, terms: &'a Terms) -> Chain<'a> {
         let servers = finding.group(group_size);
-        let steps = steps.iter().filter(|step| servers.contains(&step.server.server)).collect();
-        Chain { steps, servers, end: finding.at.unwrap_or_default(), terms }
+        let steps = all.iter().filter(|step| servers.contains(&step.server.server)).collect();
+        Chain { steps, all, servers, end: finding.at.unwrap_or_default(), terms }
     }
 
     /// Returns the step at which the chain behind a finding ends, if the finding is about one.
@@ -125,13 +127,13 @@ impl<'a> Chain<'a> {
     /// Returns the steps of some servers. One that is cut off campaigns in vain, which explains nothing.
     fn among(&self, connected: &[ServerId]) -> Chain<'a> {
         let steps = self.steps.iter().copied().filter(|step| connected.contains(&step.server.server)).collect();
-        Chain { steps, servers: self.servers.clone(), end: self.end, terms: self.terms }
+        Chain { steps, all: self.all, servers: self.servers.clone(), end: self.end, terms: self.terms }
     }
 
     /// Returns the steps before one of them.
     fn up_to(&self, last: &Step) -> Chain<'a> {
         let steps = self.steps.iter().copied().filter(|step| step.number < last.number).collect();
-        Chain { steps, servers: self.servers.clone(), end: last.at, terms: self.terms }
+        Chain { steps, all: self.all, servers: self.servers.clone(), end: last.at, terms: self.terms }
     }
 
     /// Returns all steps, the last one first.

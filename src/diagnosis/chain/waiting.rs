@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Chain;
-use crate::base::Incarnation;
-use crate::diagnosis::record::Step;
+use crate::base::{Incarnation, SourcePlace};
+use crate::diagnosis::record::{Statement, Step};
 use crate::diagnosis::wrong_step::{Selector, WrongStep};
 use crate::runner::Duty;
 use crate::trace::{Awaited, Blocked, Call};
@@ -18,6 +18,7 @@ const LONG_WAIT: Duration = Duration::from_millis(150);
 struct Waiting<'a> {
     step: &'a Arc<Step>,
     goroutine: u32,
+    place: &'a SourcePlace,
     blocked: &'a Blocked,
 }
 
@@ -31,6 +32,7 @@ impl<'a> Chain<'a> {
                 all.extend(access.blocked.as_deref().map(|blocked| Waiting {
                     step,
                     goroutine: access.goroutine,
+                    place: &access.stack[0],
                     blocked,
                 }));
             }
@@ -59,6 +61,36 @@ impl<'a> Chain<'a> {
             }
         }
         None
+    }
+
+    /// Returns the goroutine that should have acted after a step, with the step in which it has begun to wait. It waits where
+    /// those have woken up that have done the `deed` in other steps.
+    pub(super) fn idle_worker(
+        &self,
+        step: &Step,
+        deed: fn(&Step) -> Option<&Statement>,
+    ) -> Option<(&'a Arc<Step>, u32)> {
+        let usual = self.all.iter().find_map(|done| {
+            let statement = deed(done)?;
+            let earlier = self.all.iter().rev().filter(|one| one.server == done.server && one.number < done.number);
+            let accesses = earlier.flat_map(|one| one.accesses.iter().rev());
+            let mut own = accesses.filter(|access| Some(access.goroutine) == statement.act.history.goroutine);
+            let is_wait = |blocked: &Blocked| !matches!(blocked.on, Awaited::Lock(_));
+            Some(own.find(|access| access.blocked.as_deref().is_some_and(is_wait)))
+        })??;
+        let wakes = |goroutine: u32| {
+            let mut soon = self
+                .of(step.server.server)
+                .take_while(|later| later.number >= step.number)
+                .filter(|later| later.at < step.end + LONG_WAIT);
+            soon.any(|later| later.accesses.iter().any(|access| access.goroutine == goroutine))
+        };
+        // Of several, the last one belongs to the newest election.
+        let waiting =
+            self.up_to(step).waiting(step.server).into_iter().find(|waiting| *waiting.place == usual.stack[0])?;
+        // A sleep ends by itself, and each call has its own goroutine.
+        let is_stuck = matches!(waiting.blocked.on, Awaited::Other | Awaited::Receiver) && !wakes(waiting.goroutine);
+        is_stuck.then_some((waiting.step, waiting.goroutine))
     }
 
     /// Returns the step and the goroutine of the loop that has sent a request, and what it has long been waiting for.

@@ -100,7 +100,7 @@ pub(super) fn delivers(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
             Delivery::Command { index, hash } if uses == Datum::entry(index) && member.last_delivery.is_some() => {
                 group.commands.values().all(|known| *known != hash).then_some(Selector::Stored(index))
             }
-            _ => None,
+            _ => (delivery.index() <= previous).then_some(Selector::Queued(*delivery)),
         };
         Some(
             WrongStep::doubtful(step, Duty::DeliverInOrder, what)

@@ -187,6 +187,8 @@ impl WrongStep {
     fn logs(self, index: u64, [before, expected, after]: [&TermRuns; 3]) -> WrongStep {
         let first = index.saturating_sub(3).max(1);
         let [before, expected, after] = [before, expected, after].map(|log| words::entries(log, first));
-        self.values(&format!("log[{first}:]"), before, expected, after)
+        let has_snapshot = [&before, &expected, &after].iter().any(|terms| terms.starts_with('.'));
+        let legend = if has_snapshot { " (a dot is in the snapshot)" } else { "" };
+        self.values(&format!("terms of log[{first}:]{legend}"), before, expected, after)
     }
 }

@@ -6,6 +6,7 @@ use crate::base::{ClientId, Incarnation, Index, Instant, ServerId, SourcePlace, 
 use crate::fact::CallId;
 use crate::oracle::TermRuns;
 use crate::oracle::allowed::Append;
+use crate::runner::Actor;
 use crate::runner::internal::Datum;
 use crate::trace::internal::{
     Access, Act, Call, Description, Effect, Progress, ReplyDescription, Role, RpcKind, SavedState, Usage, Variable,
@@ -169,6 +170,10 @@ impl Statement {
 
     pub(in crate::diagnosis) fn is_at(&self, place: &SourcePlace) -> bool {
         self.act.stack.first().is_some_and(|own| own == place)
+    }
+
+    pub(in crate::diagnosis) fn actor(&self) -> Actor {
+        Actor { server: self.server, goroutine: self.act.history.goroutine, step: [self.at; 2] }
     }
 
     pub(in crate::diagnosis) fn saves(&self) -> bool {

@@ -49,6 +49,8 @@ pub(super) struct Calls {
     pub(super) down: BTreeMap<ServerId, Instant>,
     /// The newest configuration that a controller has returned or begun with.
     pub(super) assignment: Option<Assignment>,
+    /// Up to 2024: the number of each configuration that a client has read.
+    pub(super) queried: BTreeMap<Instant, u64>,
 }
 
 impl Attempts {
@@ -108,6 +110,7 @@ impl Sink for Calls {
                     attempts.message(at, call, message);
                 }
             }
+            Event::ControllerReturned { configuration: Some(read), .. } => _ = self.queried.insert(at, read.number),
             Event::Crashed { server } => _ = self.down.insert(server.server, at),
             Event::Started { server } => _ = self.down.remove(&server.server),
             _ => {}

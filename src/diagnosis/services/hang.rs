@@ -39,6 +39,18 @@ impl Explainer<'_> {
         if super::HAS_GO && !record.lab.has_contracts() {
             found = found.and(self.missing_link(client, recently, end));
         }
+        if super::HAS_GO
+            && found.step.is_none()
+            && blocked.is_none()
+            && let Some(refusing) = record.refusing_server(operation, recently)
+            && let Some(stuck) = self.stuck_move(key, refusing, [recently, end])
+        {
+            found = stuck.and(found);
+            // The clerk is right to try again.
+            if !found.locations.is_empty() {
+                return Some(found.note(record.shard_of(name, key)));
+            }
+        }
         if let Some(open) = blocked {
             let (name, server) = (open.call.name, open.call.to);
             let (number, named) = (open.call.number, record.name(&[server]));
@@ -91,6 +103,15 @@ impl Explainer<'_> {
 impl ServiceRecord {
     pub(super) fn wait(&self, waiter: Waiter) -> Option<&Wait> {
         self.final_state.waits.iter().find(|wait| wait.waiter == waiter)
+    }
+
+    /// Returns a server of the group that refuses a clerk, although that reads the configuration again and again.
+    fn refusing_server(&self, operation: &Attempts, recently: Instant) -> Option<ServerId> {
+        let mut answered =
+            operation.tries.iter().filter(|tries| tries.last >= recently && tries.ending != Ending::Unreachable);
+        let is_query = |tries: &Tries| self.operations.group(tries.to) == 0;
+        let has_queried = self.lab == LabKind::Sharded && answered.clone().any(is_query);
+        answered.rfind(|tries| has_queried && !is_query(tries)).map(|tries| tries.to)
     }
 
     pub(super) fn gid(&self, server: ServerId) -> Gid {

@@ -6,16 +6,19 @@
 //! | `paths` | Records the statements that have run for them |
 //! | `interfaces` | Records the calls between the layers of a service |
 //! | `contracts/` | Compares these with a model of each layer |
+//! | `dependence` | What a failure depends on, and whether a wrong message of Raft has reached that |
 //! | `calls` | Sums up what the clients have tried |
 //! | `hang`, `open_call` | Where a call waits, and up to 2024 the first link that it lacks |
 //! | `waiters` | How the applier finds the call that waits for an entry |
 //! | `results` | Chooses what explains a finding |
 //! | `writes`, `write_faults` | Up to 2024: the first write that has gone wrong, and its lines |
 //! | `reads` | Up to 2024: where a read has lost its value |
+//! | `transfers` | Up to 2024: the requests between the groups |
 //! | `snapshots` | Snapshots that are not taken, not complete, or not restored |
 
 mod calls;
 pub(super) mod contracts;
+mod dependence;
 mod hang;
 mod interfaces;
 mod messages;
@@ -27,6 +30,7 @@ mod results;
 mod snapshots;
 #[cfg(test)]
 pub(super) mod tests;
+mod transfers;
 mod waiters;
 mod write_faults;
 mod writes;
@@ -38,7 +42,8 @@ use self::calls::Calls;
 use self::interfaces::Interfaces;
 use self::operations::Operations;
 use self::paths::Paths;
-use crate::base::Instant;
+use self::transfers::Transfers;
+use crate::base::{Incarnation, Instant};
 use crate::cluster::{Factory, LabKind};
 use crate::fact::Terms;
 use crate::lab::Test;
@@ -64,6 +69,7 @@ pub(super) struct ServiceRecord {
     paths: Paths,
     interfaces: Interfaces,
     states: States,
+    transfers: Transfers,
     pub(super) final_state: FinalState,
 }
 
@@ -82,8 +88,13 @@ impl ServiceRecord {
             paths: Paths::new(if skips_first_group { test.servers } else { 0 }),
             interfaces: Interfaces::default(),
             states: States::new(test.servers),
+            transfers: Transfers::new(test.servers),
             final_state: FinalState::default(),
         })
+    }
+
+    fn leads(&self, server: Incarnation, at: Instant) -> bool {
+        self.interfaces.lives.get(&server).and_then(|life| life.turn_at(at)).is_some_and(|(_, leads)| leads)
     }
 
     fn has_raft(&self, group: usize) -> bool {
@@ -100,5 +111,8 @@ impl Sink for ServiceRecord {
         self.interfaces.event(at, event);
         self.paths.event(at, event);
         self.states.event(at, event);
+        if HAS_GO && self.lab == LabKind::Sharded {
+            self.transfers.event(at, event);
+        }
     }
 }

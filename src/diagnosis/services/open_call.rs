@@ -20,7 +20,7 @@ impl Explainer<'_> {
         let operations = &record.operations;
         let operation =
             operations.all.iter().rfind(|operation| operation.client == client && operation.called <= end)?;
-        if operation.returned.is_some_and(|at| at <= end) || operations.raft_failed.is_some() {
+        if operation.returned.is_some_and(|at| at <= end) {
             return None;
         }
         let is_waiting = |request: &Request| record.wait(Waiter::Handler(request.call.number)).is_some();

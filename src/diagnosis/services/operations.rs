@@ -1,6 +1,7 @@
 //! Records the requests of each operation, their entries in the log, and their replies.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::Arc;
 
 use super::messages::Message;
@@ -10,6 +11,9 @@ use crate::trace::internal::{Answer, ClientCall, ClientMessage, Event, FieldChan
 
 /// Maximum number of requests. Nothing is recorded after the last one.
 const REQUESTS: usize = 200_000;
+
+/// Maximum number of wrong messages of Raft.
+const MISDELIVERIES: usize = 1_000;
 
 pub(super) struct Operation {
     pub(super) client: ClientId,
@@ -64,6 +68,22 @@ pub(super) enum Fate {
     Open,
 }
 
+/// A message that Raft must not give to its service.
+pub(super) struct Misdelivery {
+    pub(super) at: Instant,
+    pub(super) server: Incarnation,
+    /// Its own index, and the highest one before it.
+    pub(super) index: Index,
+    pub(super) after: Index,
+    pub(super) what: String,
+    /// Whether a service can recognise it by its index, and skip it without a loss.
+    pub(super) is_old: bool,
+    /// The indices that it has jumped over, if nothing else is wrong with it.
+    pub(super) gap: Option<Range<Index>>,
+    /// Its command, if that is the right one for its index, but comes again.
+    pub(super) repeated: Option<Command>,
+}
+
 pub(super) struct Operations {
     /// Decodes the messages.
     factory: Arc<dyn Factory>,
@@ -87,8 +107,11 @@ pub(super) struct Operations {
     applied: BTreeMap<(Incarnation, Index), Instant>,
     /// The command at each index of each group, and when it was first applied.
     committed: BTreeMap<(usize, Index), (Command, Instant)>,
-    /// When Raft has first given a service an index twice, or another command than to the others.
-    pub(super) raft_failed: Option<Instant>,
+    /// The highest index that each service has got.
+    delivered: BTreeMap<Incarnation, Index>,
+    /// The index of the snapshot with which it has started. It can be too high, because several snapshots can be equal.
+    restored: BTreeMap<Incarnation, Index>,
+    pub(super) misdeliveries: Vec<Misdelivery>,
 }
 
 impl Operation {
@@ -128,7 +151,9 @@ impl Operations {
             followers: BTreeSet::new(),
             applied: BTreeMap::new(),
             committed: BTreeMap::new(),
-            raft_failed: None,
+            delivered: BTreeMap::new(),
+            restored: BTreeMap::new(),
+            misdeliveries: vec![],
         }
     }
 
@@ -245,11 +270,38 @@ impl Operations {
         Some(())
     }
 
-    fn apply(&mut self, at: Instant, server: Incarnation, index: Index, command: &Command) {
-        let is_repeated = self.applied.insert((server, index), at).is_some();
-        let (first, _) = self.committed.entry((self.group(server.server), index)).or_insert((command.clone(), at));
-        if is_repeated || first != command {
-            self.raft_failed.get_or_insert(at);
+    /// Returns whether a message has only jumped over entries without a command. A new leader may add these, and keep them to itself.
+    pub(super) fn is_harmless_gap(&self, message: &Misdelivery) -> bool {
+        let Some(gap) = &message.gap else { return false };
+        let group = self.group(message.server.server);
+        self.committed.range((group, gap.start)..(group, gap.end)).next().is_none()
+    }
+
+    /// Without a `command`, the message is a snapshot.
+    fn deliver(&mut self, at: Instant, server: Incarnation, index: Index, command: Option<&Command>) {
+        let known = self.delivered.get(&server).copied();
+        let after = known.unwrap_or(0);
+        self.delivered.insert(server, after.max(index));
+        let mut is_other = false;
+        if let Some(command) = command {
+            self.applied.entry((server, index)).or_insert(at);
+            let (first, _) = self.committed.entry((self.group(server.server), index)).or_insert((command.clone(), at));
+            is_other = first != command;
+        }
+        let last = known.or(self.restored.get(&server).copied());
+        let is_old = known.is_some() && index <= after;
+        let what = match (command, last) {
+            _ if is_other => format!("another command for index {index} than other servers have got"),
+            (Some(_), Some(last)) if is_old || index > last.saturating_add(1) => {
+                format!("index {index} after index {last}")
+            }
+            (None, _) if index < after => format!("a snapshot through index {index} after index {after}"),
+            _ => return,
+        };
+        if self.misdeliveries.len() < MISDELIVERIES {
+            let repeated = command.filter(|_| is_old && !is_other).cloned();
+            let gap = last.filter(|_| !is_old && !is_other).map(|last| last + 1..index);
+            self.misdeliveries.push(Misdelivery { at, server, index, after, what, is_old, gap, repeated });
         }
     }
 }
@@ -286,7 +338,9 @@ impl Sink for Operations {
                 }
                 None => _ = self.other_commands.insert(at),
             },
-            Event::Applied { server, index, command } => self.apply(at, server, index, command),
+            Event::Applied { server, index, command } => self.deliver(at, server, index, Some(command)),
+            Event::SnapshotApplied { server, index, .. } => self.deliver(at, server, index, None),
+            Event::SnapshotRestored { server, index, snapshot: [_, ..] } => _ = self.restored.insert(server, index),
             _ => {}
         }
     }

@@ -8,6 +8,7 @@ use super::operations::Request;
 use crate::base::{Incarnation, Index, Instant, SourcePlace};
 use crate::cluster::Waiter;
 use crate::diagnosis::explainer::Explainer;
+use crate::runner::Actor;
 use crate::runner::internal::{Change, Diagnosis, Location};
 use crate::sources::Line;
 use crate::trace::Awaited;
@@ -16,11 +17,16 @@ use crate::trace::internal::{Access, ClientMessage, Crossing, CrossingKind, Effe
 /// Maximum number of accesses. Work that begins after the last one has no path.
 const ACCESSES: usize = 1_500_000;
 
+/// The same while one server starts.
+const AT_START: usize = 500;
+
 #[derive(Default)]
 pub(super) struct Paths {
     /// The clerks have no server.
     paths: BTreeMap<(Option<Incarnation>, Work), Vec<Access>>,
     count: usize,
+    /// The accesses of the goroutine that has started each server.
+    pub(super) starts: BTreeMap<Incarnation, Vec<Access>>,
     /// The servers below this number only have the configuration, and another service than the test is about.
     first_server: usize,
     /// All statements that have run.
@@ -60,6 +66,12 @@ impl Paths {
 
     fn add(&mut self, server: Option<Incarnation>, access: &Access) {
         self.places.extend(server.map(|_| access.stack[0].clone()));
+        if let Some(server) = server.filter(|_| access.work.is_none()) {
+            let start = self.starts.entry(server).or_default();
+            if start.len() < AT_START && start.first().is_none_or(|first| first.goroutine == access.goroutine) {
+                start.push(access.clone());
+            }
+        }
         if let Some(work @ Work::Call(_)) = access.work.filter(|work| !self.paths.contains_key(&(server, *work))) {
             self.begin(server, work);
         }
@@ -136,7 +148,8 @@ impl<'a> Explainer<'a> {
     }
 
     pub(super) fn at_change(&self, change: &Change) -> Option<Location> {
-        self.at_stack(&change.statement, change.at, &change.fact().text(self.terms))
+        let actor = Actor { server: change.server, goroutine: None, step: [change.at; 2] };
+        Some(self.at_stack(&change.statement, change.at, &change.fact().text(self.terms))?.by(actor))
     }
 
     /// Returns the last line that a handler has run in its own function.

@@ -41,10 +41,21 @@ impl ServiceRecord {
 impl<'a> Explainer<'a> {
     /// Returns the lines of a call that does not return, or of a wrong result.
     pub(in crate::diagnosis) fn of_service(&self, finding: &Finding, at: Instant) -> Option<Diagnosis> {
-        self.service?;
+        let record = self.service?;
+        let found = self.in_service(finding, at);
+        let has_failed = finding.is_result_of_service()
+            || finding.has_open_call()
+            || found.as_ref().is_some_and(|found| found.step.is_some());
+        if !has_failed || record.operations.misdeliveries.is_empty() {
+            return found;
+        }
+        Some(record.after_misdelivery(finding, found.unwrap_or(Diagnosis::UNKNOWN)))
+    }
+
+    fn in_service(&self, finding: &Finding, at: Instant) -> Option<Diagnosis> {
         let is_time_limit = matches!(finding.evidence.first(), Some(Fact::TestNotEnded { .. }));
-        let has_open_call = finding.evidence.iter().any(|fact| matches!(fact, Fact::CallNotReturned { .. }));
-        if is_time_limit && has_open_call && !has_old_call(finding) {
+
+        if is_time_limit && finding.has_open_call() && !has_old_call(finding) {
             let note = "no call hangs: each open one has only just begun, so the test is too slow";
             return Some(Diagnosis::UNKNOWN.note(note.to_owned()).and(self.slow_through_missed_results(at)));
         }
@@ -91,6 +102,11 @@ impl<'a> Explainer<'a> {
             return Some(self.different_replicas(&difference.filter(explains)?));
         }
         let operation = self.operation_of(finding, at);
+        if let [Fact::CallReturned { result, .. }, Fact::ResultExpected { expected }] = &finding.evidence[..]
+            && let Some(found) = operation.and_then(|call| self.changed_by_clerk(call, result, expected))
+        {
+            return Some(found);
+        }
         let history = operation.map(|operation| KeyHistory::new(record, &operation.key));
         let broken = history.as_ref().and_then(|history| history.first_break(at));
         let is_of_key = operation.is_some_and(|operation| !operation.key.is_empty());
@@ -109,7 +125,7 @@ impl<'a> Explainer<'a> {
         if finding.rule == EXACTLY_ONCE {
             return Some(Diagnosis::at(&[self.stored(finding.evidence.iter().find_map(Fact::read_operation)?)?]));
         }
-        self.stored_configuration(&finding.evidence)
+        self.stored_configuration(&finding.evidence, at)
             .map(|line| Diagnosis::at(&[line]))
             .or_else(|| self.follow_read(history.as_ref()?, operation.filter(|read| read.name == "Get")?))
     }
@@ -127,13 +143,15 @@ impl<'a> Explainer<'a> {
         just_returned.or_else(|| all.iter().find(|own| own.is_write && has_key(own)))
     }
 
-    /// Returns the statement with which a shard controller has stored a badly balanced configuration.
-    fn stored_configuration(&self, evidence: &[Fact]) -> Option<Location> {
-        let (Fact::ShardWithoutGroup { number, .. }
-        | Fact::ShardsUneven { number, .. }
-        | Fact::ShardLeftGroup { number, .. }) = evidence.first()?
-        else {
-            return None;
+    /// Returns the statement with which a shard controller has stored a configuration that divides the shards badly.
+    fn stored_configuration(&self, evidence: &[Fact], at: Instant) -> Option<Location> {
+        let number = match evidence.first()? {
+            Fact::ShardWithoutGroup { number, .. }
+            | Fact::ShardsUneven { number, .. }
+            | Fact::ShardLeftGroup { number, .. } => number,
+            // The tester notices needless moves when it reads a configuration.
+            Fact::ShardsMoved { .. } => self.service?.calls.queried.range(..=at).next_back()?.1,
+            _ => return None,
         };
         let path = format!("[{number}].Shards[");
         let change = self.service?.states.changes.iter().find(|change| change.field.path.contains(&path))?;

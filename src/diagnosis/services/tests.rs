@@ -33,6 +33,7 @@ struct Story {
 impl Story {
     fn new() -> Story {
         let record = ServiceRecord {
+            transfers: Default::default(),
             lab: LabKind::Sharded,
             servers: 1,
             follows_entries: true,

@@ -176,7 +176,7 @@ impl<'a> Explainer<'a> {
         // No server can recognise a copy that looks like another operation.
         let duty = if is_renumbered { Duty::NumberOperations } else { Duty::RecogniseCopy };
         let sentence = format!("{} was executed twice: {one}, and {other}", named(write));
-        let mut found = Diagnosis::missed(duty, sentence).on(second.server.server);
+        let mut found = Diagnosis::missed(duty, sentence.clone()).on(second.server.server);
         if is_renumbered {
             found.notes.extend([format!("one request  {before}"), format!("the other    {after}")]);
             found =
@@ -187,6 +187,11 @@ impl<'a> Explainer<'a> {
             change.field.value.is_some() && change.collection().is_some_and(|name| Some(name) != stored.collection())
         };
         let tables: Vec<&Change> = first.changes().filter(is_table).collect();
+        if super::HAS_GO
+            && let Some(line) = self.lost_in_transfer(&write.value, &tables, [first, second])
+        {
+            return Diagnosis::missed(Duty::MoveShard, sentence).line(Some(line)).and(self.lines_of_store(second));
+        }
         let taker = self.at_taker(second.at, "the service took both entries here");
         if tables.is_empty() {
             found = found

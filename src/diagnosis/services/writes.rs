@@ -110,7 +110,6 @@ impl<'a> KeyHistory<'a> {
 
     /// Returns the first write that has gone wrong up to an instant, and when it has.
     pub(super) fn first_break(&self, until: Instant) -> Option<(Instant, &'a Operation, WriteFault<'a>)> {
-        let until = self.record.operations.raft_failed.map_or(until, |failed| failed.min(until));
         self.writes().find_map(|write| {
             let (at, fault) = self.break_of(write, until)?;
             // Without the entries, only the clerk's part can be judged.

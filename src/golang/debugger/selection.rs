@@ -20,6 +20,8 @@ pub(crate) struct Reported {
     pub(crate) place: SourcePlace,
     /// A race is only about the times that it has run without a lock.
     pub(crate) lacks_lock: bool,
+    /// The goroutine that has run it, and the first instant of that step.
+    pub(crate) goroutine: Option<(u32, Instant)>,
 }
 
 impl Context {
@@ -74,13 +76,17 @@ impl Record {
         self.select(&chosen, None)
     }
 
-    /// Returns the step at an instant, or else the last one before it. One that has run the statement at `place` is preferred,
-    /// and then one of these servers.
+    /// Returns the step at an instant, or else the last one before it. These servers come first, because a healthy one can
+    /// run the same statement. Then comes the statement at `place`, and then its goroutine.
     pub(crate) fn step_at(&self, at: Instant, servers: &[ServerId], place: Option<&Reported>) -> Selection<'_> {
         let rank = |turn: &Turn| {
             let has_place = place.is_some_and(|place| turn.row_at(place).is_some());
-            let has_server = turn.context.server.is_some_and(|life| servers.contains(&life.server));
-            (has_place, has_server, turn.context.at == at, turn.context.at, turn.weight())
+            // The clerks have lines of their own.
+            let has_server =
+                turn.context.server.map_or(has_place, |life| servers.is_empty() || servers.contains(&life.server));
+            let is_own = |(goroutine, since)| turn.context.goroutine == goroutine && turn.context.at >= since;
+            let has_goroutine = place.and_then(|place| place.goroutine).is_some_and(is_own);
+            (has_server, has_place, has_goroutine, turn.context.at == at, turn.context.at, turn.weight())
         };
         let best = self.places(&|turn| turn.context.began <= at).into_iter().max_by_key(|own| rank(&self.turns[*own]));
         let Some(best) = best else { return Selection::default() };

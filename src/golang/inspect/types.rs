@@ -13,7 +13,7 @@ use crate::golang::memory::slice;
 /// Offsets in the description of each type. What follows depends on the kind.
 const POINTER_BYTES: u32 = 8;
 const KIND: u32 = 23;
-const REST: u32 = 48;
+pub(super) const REST: u32 = 48;
 
 /// Size of the description of a field.
 const FIELD: u32 = 24;
@@ -124,29 +124,29 @@ impl Types {
 }
 
 #[derive(Clone, Copy)]
-struct Description<'a> {
-    memory: &'a [u8],
-    address: u32,
+pub(super) struct Description<'a> {
+    pub(super) memory: &'a [u8],
+    pub(super) address: u32,
 }
 
 impl Description<'_> {
-    fn word(self, offset: u32) -> Option<u32> {
+    pub(super) fn word(self, offset: u32) -> Option<u32> {
         pointer(self.memory, self.address.checked_add(offset)?)
     }
 
     /// Older versions of Go keep flags in the upper bits.
-    fn kind(self) -> Option<u8> {
+    pub(super) fn kind(self) -> Option<u8> {
         Some(self.memory.get(self.address as usize + KIND as usize)? & 0x1f)
     }
 
     /// Reads a name: a byte with flags, the length, and the text. Longer lengths than 127 would take two bytes.
-    fn name(self, address: u32) -> Option<String> {
+    pub(super) fn name(self, address: u32) -> Option<String> {
         let length = *self.memory.get(address as usize + 1).filter(|length| address != 0 && **length < 0x80)?;
         let text = slice(self.memory, address.checked_add(2)?, length.into()).ok()?;
         Some(String::from_utf8_lossy(text).escape_debug().collect())
     }
 
-    fn members(self) -> Option<Vec<Member>> {
+    pub(super) fn members(self) -> Option<Vec<Member>> {
         let (first, count) = (self.word(REST + 8)?, self.word(REST + 16)?);
         let member = |number: u32| {
             let field = Description { address: first.checked_add(FIELD * number)?, ..self };

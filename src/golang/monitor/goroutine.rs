@@ -112,6 +112,7 @@ impl Monitor {
     }
 
     pub(super) fn exit(&mut self, stack: Stack<'_>) {
+        self.note_panic(stack);
         self.goroutines.remove(&stack.goroutine);
         self.record_in_journal(|journal, _| journal.exit(stack.goroutine));
         self.tell_watcher(|watcher| watcher.exits(stack.goroutine));
@@ -121,6 +122,7 @@ impl Monitor {
     }
 
     pub(super) fn wait(&mut self, stack: Stack<'_>) {
+        self.note_panic(stack);
         let Some(goroutine) = self.goroutines.get_mut(&stack.goroutine) else { return };
         let operation = match goroutine.wants {
             Some(_) => Operation::Lock,

@@ -116,13 +116,8 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
         monitor.record_in_journal(|journal, symbols| journal.interfaces.leaves(stack, &symbols.module))
     })?;
     tells(linker, "unregistered", Monitor::unregistered)?;
-    tells(linker, "survives", Monitor::survives)?;
-    linker.func_wrap(MODULE, "lower_case", |mut call: Caller<'_, G>, pointer: u32| {
-        let (memory, guest) = G::enter(&mut call)?;
-        let monitor = &mut *guest.monitor();
-        monitor.lower_case(Stack::at(memory, pointer, monitor.runtime), guest.code());
-        Ok(())
-    })?;
+    reads_code(linker, "survives", Monitor::survives)?;
+    reads_code(linker, "lower_case", Monitor::lower_case)?;
     asks(linker, "may_pause", 0, |guest, stack| (!stack.is_in_library_for_tester(&guest.monitor().symbols)).into())?;
     asks(linker, "spawn", 2, |guest, stack| guest.monitor().spawn(stack.argument(0), stack.argument(1)).into())?;
     asks(linker, "stall", 1, |guest, stack| {
@@ -155,6 +150,21 @@ fn tells<G: Monitored>(
         let monitor = &mut *guest.monitor();
         monitor.record_in_journal(|journal, _| journal.poll(memory));
         hook(monitor, Stack::at(memory, pointer, monitor.runtime));
+        Ok(())
+    };
+    linker.func_wrap(MODULE, name, function).map(drop)
+}
+
+/// Like [`tells`], for a function that needs the student's sources.
+fn reads_code<G: Monitored>(
+    linker: &mut Linker<G>,
+    name: &str,
+    hook: fn(&mut Monitor, Stack<'_>, &Code),
+) -> Result<()> {
+    let function = move |mut call: Caller<'_, G>, pointer: u32| -> Result<()> {
+        let (memory, guest) = G::enter(&mut call)?;
+        let monitor = &mut *guest.monitor();
+        hook(monitor, Stack::at(memory, pointer, monitor.runtime), guest.code());
         Ok(())
     };
     linker.func_wrap(MODULE, name, function).map(drop)

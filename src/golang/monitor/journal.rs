@@ -152,7 +152,7 @@ impl Journal {
 
     fn history(&self, goroutine: Id) -> History {
         let own = self.goroutines.get(&goroutine).map(|known| known.history.clone()).unwrap_or_default();
-        History { heard: own.heard.or(self.heard), ..own }
+        History { goroutine: Some(goroutine), heard: own.heard.or(self.heard), ..own }
     }
 
     /// Begins to follow the variables, once `Make` has returned.

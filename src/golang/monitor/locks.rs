@@ -206,6 +206,11 @@ impl Monitor {
         })
     }
 
+    /// Returns whether a goroutine holds a lock that it will not release.
+    pub(super) fn keeps_lock(&self, goroutine: Id) -> bool {
+        self.locks.of(goroutine).any(|held| self.is_stuck(held, self.now, &mut vec![]))
+    }
+
     /// `path` contains the goroutines that wait for this holder.
     fn is_stuck(&self, held: &Held, now: Instant, path: &mut Vec<Id>) -> bool {
         if self.locks.signals.contains(&held.line) {

@@ -44,9 +44,10 @@ impl Monitor {
         }
     }
 
-    /// Reports a value of an earlier reply. Values that the caller has put into a new one are meant to stay.
-    pub(super) fn survives(&mut self, stack: Stack<'_>) {
-        if let Some(line) = stack.line(&self.symbols).filter(|_| self.replies.contains(&stack.argument(0))) {
+    /// Reports a value of an earlier reply, unless nothing reads it. Values that the caller has put into a new one are meant to stay.
+    pub(super) fn survives(&mut self, stack: Stack<'_>, code: &Code) {
+        let matters = self.replies.contains(&stack.argument(0)) && !code.listing.is_inert_name(&name(stack, 1));
+        if let Some(line) = stack.line(&self.symbols).filter(|_| matters) {
             self.report(REUSED_REPLY, line, |place, _| Fact::ReplyReused { field: name(stack, 1), place });
         }
     }

@@ -12,13 +12,14 @@
 //! | `races`, `names` | data races, and their variables |
 //! | `variables` | package variables that a server initialises for the clerks |
 //! | `locks` | who holds which lock, lock orders and deadlocks |
+//! | `panics` | panics whose deferred calls do not return |
 //! | `stalls` | goroutines that lose the processor |
 //! | `waste` | busy waiting, and goroutines that do not end |
 //! | `computing` | the functions in which a busy server spends its time |
 //! | `misuse` | mistakes in the use of gob |
 //! | `journal` | which line writes, sends, saves and applies |
 //! | `path` | which statements a step runs |
-//! | `waits` | where clerks and handlers wait |
+//! | `waits` | where goroutines wait |
 //! | `interfaces` | what passes between the layers of a service |
 //! | `service` | which line changes which field of the service |
 
@@ -31,6 +32,7 @@ mod journal;
 mod locks;
 mod misuse;
 mod names;
+mod panics;
 mod path;
 mod races;
 mod restore;
@@ -49,6 +51,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::goroutine::{Goroutine, Id};
 pub(super) use self::journal::Journal;
+pub(super) use self::panics::PendingPanic;
 pub(super) use self::service::ServiceLog;
 pub(super) use self::stack::Stack;
 use self::symbols::{LineId, Symbols};
@@ -85,6 +88,7 @@ pub(super) struct Monitor {
     fields: names::Fields,
     pub(super) variables: PackageVariables,
     locks: locks::Locks,
+    panics: Vec<PendingPanic>,
     computing: computing::Computing,
     pub(super) stalls: stalls::Stalls,
     /// None unless the run explains a failure.

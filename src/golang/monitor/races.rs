@@ -203,9 +203,14 @@ impl Monitor {
                     locks,
                 }
             };
-            let evidence = std::iter::once(Fact::DataRace { variable }).chain(accesses.iter().map(fact)).collect();
-            // The access without a lock is usually the mistake.
-            let suspect = accesses.iter().find(|access| access.locks[0] == 0).unwrap_or(&accesses[0]);
+            let mut evidence =
+                Vec::from_iter(std::iter::once(Fact::DataRace { variable }).chain(accesses.iter().map(fact)));
+            // The access without a lock is usually the mistake. Of two, it is the one that is not atomic.
+            let is_atomic = |access: &&Access| matches!(access.kind, Kind::AtomicRead | Kind::AtomicWrite);
+            let unlocked = accesses.iter().filter(|access| access.locks[0] == 0);
+            let suspect = unlocked.clone().min_by_key(is_atomic).unwrap_or(&accesses[0]);
+            let atomic = unlocked.filter(is_atomic).find(|access| access.line != suspect.line);
+            evidence.extend(atomic.map(|access| Fact::UsesAtomic { line: line(access).place.to_string() }));
             self.found.push(Found { rule: DATA_RACE, place: line(suspect).place.to_string(), evidence });
         }
     }

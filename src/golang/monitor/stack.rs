@@ -6,6 +6,9 @@ use super::symbols::{LineId, Owner, Symbols};
 /// Maximum number of frames in which the student's code is searched.
 const DEPTH: usize = 48;
 
+/// In the runtime's struct for a goroutine, `_panic` follows the bounds of the stack and its two guards.
+const PANIC: u32 = 32;
+
 /// Where Go's runtime keeps the running goroutine, and where a goroutine has its id.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Runtime {
@@ -14,6 +17,10 @@ pub(super) struct Runtime {
 }
 
 impl Runtime {
+    pub(super) fn is_panicking(self, memory: &[u8]) -> bool {
+        word(memory, word(memory, self.running, 0), PANIC) != 0
+    }
+
     pub(super) fn goroutine(self, memory: &[u8]) -> Id {
         word(memory, word(memory, self.running, 0), self.id_offset)
     }
@@ -52,8 +59,20 @@ impl<'a> Stack<'a> {
 
     /// Returns whether the goroutine runs its deferred calls because of a panic.
     pub(super) fn is_panicking(&self) -> bool {
-        // The field `_panic` follows the bounds of the stack and its two guards.
-        word(self.memory, self.running, 32) != 0
+        self.panic() != 0
+    }
+
+    /// Returns the address of the goroutine's panic, which begins with its value, or 0.
+    pub(super) fn panic(&self) -> u32 {
+        word(self.memory, self.running, PANIC)
+    }
+
+    /// Returns the stack without the deferred calls. A panic lies in the frame of the runtime that makes them.
+    pub(super) fn at_panic(mut self, symbols: &Symbols) -> Option<Stack<'a>> {
+        while self.pointer < self.panic().min(self.high) {
+            self = self.at_entry_of_caller(symbols)?;
+        }
+        Some(self)
     }
 
     /// Returns the stack at the call of the caller, which must not have a frame.

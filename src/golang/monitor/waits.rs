@@ -1,10 +1,11 @@
-//! Remembers where the goroutines of clerks and handlers wait, in order to explain a call that does not return.
+//! Remembers where goroutines wait, in order to explain why nothing happens.
 
 use std::collections::BTreeMap;
 
-use super::goroutine::Id;
-use crate::base::{ClientId, Instant};
-use crate::cluster::{Wait, Waiter};
+use super::goroutine::{Id, Operation};
+use super::{Monitor, names};
+use crate::base::{ClientId, Incarnation, Instant};
+use crate::cluster::{Parked, Wait, Waiter};
 use crate::trace::internal::Stack;
 
 /// Requests and calls have the numbers that the instance gives them.
@@ -77,5 +78,35 @@ impl Waits {
         }
         waits.extend(self.senders.values().flatten().cloned());
         waits
+    }
+}
+
+impl Monitor {
+    /// Returns the goroutines that wait in the student's code, the oldest first. Needs a journal.
+    pub(in crate::golang) fn parked(&self, server: Option<Incarnation>) -> Vec<Parked> {
+        let Some(journal) = self.journal.as_ref().filter(|_| self.killed.is_none()) else { return vec![] };
+        let mut all = Vec::new();
+        for (id, goroutine) in BTreeMap::from_iter(&self.goroutines).into_iter().filter(|(_, one)| one.wait.line != 0) {
+            let (line, since) = (self.symbols.line(goroutine.wait.line), goroutine.wait.since);
+            // The journal only has the waits that a goroutine has chosen itself.
+            let own =
+                journal.waits.last.get(id).filter(|(stack, at)| *at == since && stack.first() == Some(&line.source));
+            let lock = names::lock(line);
+            let awaits = match goroutine.wait.operation {
+                _ if own.is_none() => "the processor",
+                Operation::Lock => &lock,
+                Operation::Cond => "a Signal or a Broadcast",
+                Operation::Call => "the reply to a call",
+                Operation::Send => "a receiver on a channel",
+                Operation::Receive => "a message on a channel",
+                Operation::Select => "a case of a select",
+                Operation::Sleep => "the end of a sleep",
+                _ => "other goroutines",
+            };
+            let stack = own.map_or_else(|| [line.source.clone()].into(), |(stack, _)| stack.clone());
+            let holds = self.locks.names_of(*id, &self.symbols).into_iter().map(|(_, name)| name).collect();
+            all.push(Parked { server, stack, awaits: awaits.to_owned(), holds, since });
+        }
+        all
     }
 }

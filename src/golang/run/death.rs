@@ -4,6 +4,7 @@ use std::path::Path;
 
 use crate::api::{Blocked, Crash, Died};
 use crate::base::{OrderBy as _, SourcePlace};
+use crate::golang::monitor::PendingPanic;
 use crate::sources::{Declaration, Listing};
 
 /// Maximum number of stack frames in a report.
@@ -48,6 +49,15 @@ pub(super) fn died(last_words: &str, exit: Option<i32>, reason: &str, module: &s
     let callers = frames.iter().skip(usize::from(declared.is_none())).filter(|frame| !frame.is_creator);
     let callers = callers.map(|frame| SourcePlace::parse(frame.place)).collect();
     crash(Died { message: message + &called.collect::<String>(), place }, callers, listing)
+}
+
+/// Describes a panic that Go will never print.
+pub(super) fn stuck(PendingPanic { message, stack, wait, .. }: PendingPanic, listing: &Listing) -> Crash {
+    let reason = message.as_deref().unwrap_or("a value that raftlab cannot read");
+    let message =
+        format!("panic: {reason}\n`go test` does not print it, because a deferred call then waits for ever at {wait}");
+    let place = stack.first().map_or("an unknown place".to_owned(), SourcePlace::to_string);
+    crash(Died { message, place }, stack.into_iter().skip(1).collect(), listing)
 }
 
 fn crash(died: Died, callers: Vec<SourcePlace>, listing: &Listing) -> Crash {

@@ -100,8 +100,12 @@ pub(super) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     linker.func_wrap(RAFTLAB, "overloaded", |call: Call<'_>| {
         call.get_fuel().map(|fuel| u32::from(call.data().open().interrupts(fuel)))
     })?;
-    linker.func_wrap(RAFTLAB, "hurry", |call: Call<'_>, hurries: u32| {
-        u32::from(std::mem::replace(&mut call.data().open().hurries, hurries != 0))
+    linker.func_wrap(RAFTLAB, "hurry", |mut call: Call<'_>, hurries: u32| -> Result<u32> {
+        let (memory, guest) = open(&mut call)?;
+        let mut mailbox = guest.open();
+        // A server that panics while it starts must die within that step. Otherwise, requests would reach it.
+        let hurries = hurries != 0 || mailbox.monitor.is_panicking(memory);
+        Ok(u32::from(std::mem::replace(&mut mailbox.hurries, hurries)))
     })?;
     linker.func_wrap(RAFTLAB, "find", find)?;
     linker.func_wrap(RAFTLAB, "encodes", |call: Call<'_>, elements: u32| call.data().open().clock.encodes(elements))?;

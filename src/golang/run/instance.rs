@@ -14,7 +14,7 @@ use std::time::Duration;
 use wasmtime::{FrameInfo, Trap, WasmBacktrace};
 
 use super::clock::PROCESSORS;
-use super::death::{died, endless, missing_hook};
+use super::death::{died, endless, missing_hook, stuck};
 use super::engine::Program;
 use super::frame::{Deed, Frame};
 use super::guest::{Guest, Mailbox, Wait};
@@ -276,6 +276,11 @@ impl Instance {
                 std::panic::panic_any(OutOfMemory);
             }
             let mut mailbox = self.guest.open();
+            if let Some(panic) = mailbox.wait.and_then(|_| mailbox.monitor.stuck_panic()) {
+                drop(mailbox);
+                self.report_last_deeds();
+                std::panic::panic_any(stuck(panic, &self.program.listing));
+            }
             let clock = &mut mailbox.clock;
             let instructions =
                 std::mem::take(&mut clock.instructions) + std::mem::take(&mut clock.instructions_of_prints);
@@ -288,8 +293,8 @@ impl Instance {
         }
     }
 
-    /// Reports that the program has ended. A correct program never ends.
-    fn end(&self, end: wasmtime::Result<()>) -> ! {
+    /// Reports what a step has done that will not end.
+    fn report_last_deeds(&self) {
         self.reporter.report();
         let mut mailbox = self.guest.open();
         mailbox.pass_path();
@@ -301,6 +306,12 @@ impl Instance {
                 _ => {}
             }
         }
+    }
+
+    /// Reports that the program has ended. A correct program never ends.
+    fn end(&self, end: wasmtime::Result<()>) -> ! {
+        self.report_last_deeds();
+        let mailbox = self.guest.open();
         if mailbox.lacks_memory {
             drop(mailbox);
             std::panic::panic_any(OutOfMemory);

@@ -6,7 +6,7 @@ use super::engine::Program;
 use super::guest::Guest;
 use crate::api::Environment;
 use crate::base::Incarnation;
-use crate::cluster::{Concurrency, Observation, Probe, Wait};
+use crate::cluster::{Concurrency, Observation, Parked, Probe, Wait};
 use crate::fact::internal::Fact;
 use crate::golang::inspect::{Doubt, Reader};
 use crate::golang::monitor::{Found, Journal, Monitor, PackageVariables, ServiceLog, WrittenByServers};
@@ -110,6 +110,10 @@ impl Probe for Reporter {
 
     fn computing(&self) -> Option<Fact> {
         self.guest.open().monitor.computing(self.server?, self.environment.now())
+    }
+
+    fn goroutines(&self) -> Vec<Parked> {
+        self.guest.open().monitor.parked(self.server)
     }
 
     fn waits(&self) -> Vec<Wait> {

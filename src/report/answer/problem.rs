@@ -3,7 +3,7 @@
 use colored::Colorize as _;
 
 use super::parts::name_of;
-use crate::diagnosis::Problem;
+use crate::diagnosis::{Harm, Problem};
 use crate::oracle::rule_named;
 use crate::report::ReplayCommand;
 use crate::report::description::{Description, Detail};
@@ -133,6 +133,12 @@ fn meaning(problem: &Problem<'_>, summary: &Summary) -> Lines {
         effect += &format!(": {name}");
     }
     let mut lines = Lines::default();
+    effect += match problem.harm() {
+        Harm::SeenByClient => ". A client saw this",
+        Harm::LosesData => ". This can lose data",
+        Harm::AgainstHandout => ". The handout forbids this",
+        _ => "",
+    };
     lines.add(Need::Always, &(effect + "."));
     if let Some(rule) = rule_named(&finding.rule) {
         lines.add(Need::Always, &format!("Rule: {} ({})", rule.name, result.wording.cite(rule.source)));

@@ -264,7 +264,9 @@ fn changes_since_last_check(changes: &[&Changed], terms: &Terms, named: usize) -
             matches!(change, Change::Unconfirmed { .. } | Change::NotRepeated)
         }),
         line("Not checked, because its runs ended too early:", |change| change == Change::NotReached),
-        line("Not checked, because its rule was off or blind:", |change| change == Change::Unchecked),
+        line("Not checked, because its rule was off, or could not read your state:", |change| {
+            change == Change::Unchecked
+        }),
         line("Not checked, because its test has changed:", |change| change == Change::TestChanged),
         line("Not checked, because a similar problem can hide it:", |change| change == Change::Hidden),
         line("Still open, although no run fails for it:", |change| {

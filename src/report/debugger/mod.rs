@@ -1,12 +1,14 @@
-//! The answers of `raftlab replay --writes`, `--code` and `--line`.
+//! The answers of `raftlab replay --writes`, `--code`, `--line` and `--goroutines`.
 //!
 //! | File | Contents |
 //! |---|---|
 //! | `history` | The changes of a field, and the visits of a line |
 //! | `code` | The statements of a step |
 //! | `outline` | Which of them matter most |
+//! | `goroutines` | Where the goroutines wait |
 
 mod code;
+mod goroutines;
 mod history;
 mod outline;
 

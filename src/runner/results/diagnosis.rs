@@ -36,6 +36,8 @@ pub(crate) struct Diagnosis {
     pub(crate) story: Vec<String>,
     /// The entry of `labs/mistakes.toml` that belongs to the missed duty or the broken rule.
     pub(crate) hint: Option<String>,
+    /// Whether a wrong message from Raft to the service has reached the finding.
+    pub(crate) follows_delivery: bool,
     pub(crate) search: Search,
     /// What the servers did last. Only the campaigns of earlier releases have these.
     pub(crate) last_steps: Vec<Location>,
@@ -107,6 +109,7 @@ impl Diagnosis {
         notes: Vec::new(),
         story: Vec::new(),
         hint: None,
+        follows_delivery: false,
         search: Search::Complete,
         last_steps: Vec::new(),
     };
@@ -181,6 +184,8 @@ struct Stored {
     duty: Option<String>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_certain: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    follows_delivery: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     values: Vec<Values>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -196,10 +201,25 @@ impl From<Diagnosis> for Stored {
         let notes = diagnosis.why();
         let story = Some(diagnosis.story.len()).filter(|lines| *lines > 0);
         let is_certain = diagnosis.is_proven();
-        let Diagnosis { step, unwritten, locations, server, field, hint, search, last_steps, .. } = diagnosis;
+        let Diagnosis { step, unwritten, locations, server, field, hint, follows_delivery, search, last_steps, .. } =
+            diagnosis;
         let duty = step.as_ref().map(|step| step.duty.name().to_owned());
         let values = step.map(|step| step.values).unwrap_or_default();
-        Stored { locations, server, field, last_steps, notes, story, duty, is_certain, values, hint, unwritten, search }
+        Stored {
+            locations,
+            server,
+            field,
+            last_steps,
+            notes,
+            story,
+            duty,
+            is_certain,
+            follows_delivery,
+            values,
+            hint,
+            unwritten,
+            search,
+        }
     }
 }
 
@@ -214,6 +234,7 @@ impl From<Stored> for Diagnosis {
             story,
             duty,
             is_certain,
+            follows_delivery,
             values,
             hint,
             unwritten,
@@ -230,7 +251,20 @@ impl From<Stored> for Diagnosis {
             let certainty = if is_certain { Certainty::Proven } else { Certainty::Observed };
             step = Some(MissedDuty { duty, certainty, sentence, values });
         }
-        Diagnosis { step, unwritten, locations, server, field, notes, story, hint, search, last_steps }.cleaned()
+        Diagnosis {
+            step,
+            unwritten,
+            locations,
+            server,
+            field,
+            notes,
+            story,
+            hint,
+            follows_delivery,
+            search,
+            last_steps,
+        }
+        .cleaned()
     }
 }
 

@@ -6,6 +6,7 @@ use super::diagnosis::{Certainty, Diagnosis};
 use super::duty::Duty;
 use super::location::Location;
 use super::piece::Piece;
+use crate::base::SourcePlace;
 use crate::fact::internal::Fact;
 use crate::runner::run::outcome::Finding;
 use crate::sources::Move;
@@ -39,7 +40,17 @@ impl<'a> ProblemId<'a> {
         if self.unwritten().is_some() || other.unwritten().is_some() {
             return self.unwritten() == other.unwritten();
         }
-        self.shares_step(other) || self.shares_mistake(other) || self.has_same_demand(other) && self.shares_site(other)
+        let has_same_symptom = self.has_same_demand(other) && self.shares_site(other);
+        self.shares_step(other) || self.shares_mistake(other) || self.shares_wait(other) || has_same_symptom
+    }
+
+    /// Returns whether calls hang at the same line for unknown reasons. Each test notices that with another check.
+    fn shares_wait(self, other: ProblemId<'_>) -> bool {
+        let wait = |id: ProblemId<'_>| {
+            let hangs = id.finding.has_open_call() && id.diagnosis.step.is_none();
+            id.diagnosis.locations.first().filter(|_| hangs).map(Location::place)
+        };
+        wait(self).is_some() && wait(self) == wait(other)
     }
 
     /// Returns whether both have a wrong step in different functions, and these are proven or miss different duties.
@@ -145,7 +156,10 @@ impl<'a> ProblemId<'a> {
     fn shares_site(self, other: ProblemId<'_>) -> bool {
         let (own, theirs) = (self.sites(), other.sites());
         let can_be_one = |one: &Site<'_>, other: &Site<'_>| match (one, other) {
-            (Site::Function(_), Site::Line(_)) | (Site::Line(_), Site::Function(_)) => true,
+            // A line can be in any function. A panic without a line is in none of the student's.
+            (Site::Function(_), Site::Line(place)) | (Site::Line(place), Site::Function(_)) => {
+                SourcePlace::parse(place).line > 0
+            }
             _ => one == other,
         };
         own.is_empty() || theirs.is_empty() || own.iter().any(|one| theirs.iter().any(|other| can_be_one(one, other)))
@@ -172,8 +186,8 @@ impl<'a> ProblemId<'a> {
 fn unprotected(race: &[Fact]) -> Vec<&str> {
     let mut sides: Vec<(&str, bool)> = Vec::new();
     for fact in race {
-        if let Fact::Accessed { function, locks, .. } = fact {
-            sides.push((function, locks.is_empty()));
+        if let Fact::Accessed { function, .. } = fact {
+            sides.push((function, fact.is_unprotected_in(race)));
         }
     }
     if sides.iter().any(|(_, lacks_lock)| *lacks_lock) {

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::base::{Instant, SourcePlace, in_order};
+use crate::base::{Incarnation, Instant, SourcePlace, in_order};
 use crate::sources::Listing;
 
 /// Maximum number of characters of each text.
@@ -33,6 +33,19 @@ pub struct Location {
     /// The lines before and after a wrong one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) around: Option<[String; 2]>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) actor: Option<Actor>,
+}
+
+/// Tells one execution of a line from all others.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct Actor {
+    pub(crate) server: Incarnation,
+    /// Each life of a server numbers its goroutines from 1.
+    pub(crate) goroutine: Option<u32>,
+    /// The first and the last instant of the step.
+    #[serde(rename = "step_us")]
+    pub(crate) step: [Instant; 2],
 }
 
 impl Location {
@@ -55,6 +68,7 @@ impl Location {
                 says,
                 is_wrong: false,
                 around: None,
+                actor: None,
             }
             .cleaned(),
         )
@@ -63,6 +77,10 @@ impl Location {
     /// Returns the file and the line, such as `raft/raft.go:88`.
     pub fn place(&self) -> String {
         format!("{}:{}", self.file, self.line)
+    }
+
+    pub(crate) fn by(self, actor: Actor) -> Location {
+        Location { actor: Some(actor), ..self }
     }
 
     pub(crate) fn source(&self) -> SourcePlace {

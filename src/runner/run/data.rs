@@ -1,8 +1,9 @@
 //! The data that a finding is about. One thing can only cause another one through data that both share.
 
 use super::outcome::Finding;
-use crate::base::{Incarnation, Index, ServerId, Term};
+use crate::base::{ClientId, Incarnation, Index, Instant, ServerId, Term};
 use crate::fact::internal::{Claim, Fact};
+use crate::trace::Digest;
 use crate::trace::Variable::{self, Applied, Base, Commit, Log, Match, Next, Role, Vote};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -29,6 +30,37 @@ pub(crate) enum Datum {
     Timer(ServerId),
     /// What a server gives to its service.
     Deliveries(ServerId),
+    /// The value of the key with this hash, wherever it is. A lock of lab 2 is a key, too.
+    Key(u64),
+    /// Which group serves this shard.
+    Shard(usize),
+    /// What a controller has stored, since 2025.
+    Configurations,
+    /// The whole state of the service in the group with this number. Snapshots spread it among its servers.
+    Group(usize),
+    /// The requests and the replies of the call that a client has made at this instant.
+    Operation(ClientId, Instant),
+}
+
+/// The data that a step has made wrong.
+pub(crate) struct Damage<'a> {
+    pub(crate) data: &'a [Datum],
+    pub(crate) since: Instant,
+    /// When those that belong to its own server were right again.
+    pub(crate) repaired: Option<Instant>,
+}
+
+impl Damage<'_> {
+    /// Decides whether the step has reached something that has `used` these data at an instant. Returns the place of the first
+    /// datum through which it has.
+    pub(crate) fn reaches(&self, used: &[Datum], at: Instant) -> Option<usize> {
+        let is_repaired = self.repaired.is_some_and(|repaired| repaired < at);
+        let is_wrong = |datum: &Datum| {
+            let is_over = datum.is_local() && is_repaired;
+            !is_over && self.data.iter().any(|spoiled| spoiled.overlaps(*datum))
+        };
+        used.iter().position(is_wrong).filter(|_| self.since <= at)
+    }
 }
 
 impl Datum {
@@ -36,7 +68,13 @@ impl Datum {
         Datum::Entries(index, index)
     }
 
-    pub(crate) fn overlaps(self, other: Datum) -> bool {
+    pub(crate) fn key(key: &str) -> Datum {
+        let mut digest = Digest::EMPTY;
+        digest.bytes(key.as_bytes());
+        Datum::Key(digest.bits())
+    }
+
+    fn overlaps(self, other: Datum) -> bool {
         match (self, other) {
             (Datum::Entries(first, last), Datum::Entries(from, to)) => first <= to && from <= last,
             _ => self == other,
@@ -45,16 +83,9 @@ impl Datum {
 
     /// Returns whether it belongs to one server, whose next step can replace it.
     pub(crate) const fn is_local(self) -> bool {
-        !matches!(
+        matches!(
             self,
-            Datum::Request(_)
-                | Datum::Reply(_)
-                | Datum::ReplyTerm(_)
-                | Datum::Entries(..)
-                | Datum::Election(_)
-                | Datum::Accepted(_)
-                | Datum::SnapshotThrough(_)
-                | Datum::LeaderLogs
+            Datum::Memory(..) | Datum::Saved(..) | Datum::Snapshot(_) | Datum::Timer(_) | Datum::Deliveries(_)
         )
     }
 }

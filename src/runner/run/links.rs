@@ -5,14 +5,14 @@
 
 use std::time::Duration;
 
-use super::data::Datum;
+use super::data::{Damage, Datum};
 use super::outcome::{DEADLOCK, Finding};
 use crate::base::SourcePlace;
 use crate::cluster::Check;
 use crate::fact::internal::Fact;
 use crate::lab::TestInfo;
 use crate::oracle::Subject::{Applying, Persistence, Progress, Service, Sizes, Traffic};
-use crate::oracle::{Rank, properties};
+use crate::oracle::{APPLY_ORDER, Rank, properties};
 
 /// The longest time for which a check waits for a leader or a command, and the same for the check `wait`.
 const LONGEST_CHECK: Duration = Duration::from_secs(12);
@@ -20,8 +20,14 @@ const LONGEST_WAIT: Duration = Duration::from_secs(32);
 
 /// Returns the last finding before the one at `place` that has a link to it.
 pub(in crate::runner) fn parent(findings: &[&Finding], place: usize, test: &TestInfo) -> Option<usize> {
-    // Too many messages only explain too many messages.
-    let can_explain = |cause: &Finding| !cause.is_about(Traffic) || findings[place].is_about(Traffic);
+    let effect = findings[place];
+    let can_explain = |cause: &Finding| {
+        // Too many messages only explain too many messages.
+        let is_only_traffic = cause.is_about(Traffic) && !effect.is_about(Traffic);
+        // A service can skip such a message. Only a replay shows whether it has reached a result.
+        let needs_replay = cause.rule == APPLY_ORDER && misleads_service(cause, effect) && !effect.is_panic();
+        !is_only_traffic && !needs_replay
+    };
     predecessor(findings, place, test, can_explain)
 }
 
@@ -64,8 +70,9 @@ fn share_data(cause: &Finding, effect: &Finding) -> bool {
         Datum::Deliveries(_) => true,
         _ => !datum.is_local() || cause.at == effect.at,
     };
-    let used = effect.data();
-    cause.data().into_iter().filter(can_link).any(|spoiled| used.iter().any(|datum| datum.overlaps(spoiled)))
+    let spoiled = Vec::from_iter(cause.data().into_iter().filter(can_link));
+    let damage = Damage { data: &spoiled, since: cause.at.unwrap_or_default(), repaired: None };
+    damage.reaches(&effect.data(), effect.at.unwrap_or_default()).is_some()
 }
 
 /// A service relies on what Raft delivers. After a wrong message, its results and its panics prove nothing about its own code.
@@ -137,7 +144,11 @@ mod tests {
     #[test]
     fn wrong_delivery_explains_the_results_of_a_service() {
         let follows = |cause, rule| are_linked(&Finding::new(cause, vec![]), Finding::new(rule, vec![]));
-        assert_eq!(["stale read", "count", "one"].map(|rule| follows("apply order", rule)), [true, true, false]);
+        assert_eq!(
+            ["stale read", "count", "one"].map(|rule| follows("state machine safety", rule)),
+            [true, true, false]
+        );
+        assert!(!follows("apply order", "stale read"));
         assert!(!follows("vote uniqueness", "stale read"));
     }
 

@@ -117,6 +117,11 @@ impl Finding {
             || Check::named(&self.rule).is_some_and(|check| check.demand() == Demand::Result)
     }
 
+    /// Returns whether it names a call of a client that has not returned.
+    pub(crate) fn has_open_call(&self) -> bool {
+        self.evidence.iter().any(|fact| matches!(fact, Fact::CallNotReturned { .. }))
+    }
+
     /// Returns whether it is an error about something that has not happened.
     pub(crate) fn is_standstill(&self) -> bool {
         self.rule == DEADLOCK || self.is_about(Subject::Progress) && self.severity().is_error()

@@ -15,7 +15,7 @@ use super::{goroutines, panics};
 use crate::api::RunScope;
 use crate::base::{Clock, Gid, Instant, Seed, SourcePlace, Streams, Turn};
 use crate::cluster::library::{Offer, Options};
-use crate::cluster::{Concurrency, Recorded, Wait};
+use crate::cluster::{Concurrency, Parked, Recorded, Wait};
 use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::scenario::Variant;
@@ -68,6 +68,7 @@ pub(crate) fn play_until(
 pub(crate) struct FinalState {
     /// Where the goroutines of clerks and handlers wait.
     pub(crate) waits: Vec<Wait>,
+    pub(crate) goroutines: Vec<Parked>,
     /// The identities of the groups, in the order of their servers' numbers.
     pub(crate) gids: Vec<Gid>,
     /// If a server in Go has panicked, the calls that have led there, the innermost first.
@@ -176,7 +177,8 @@ fn perform(
     };
     actions.extend(parts.deployment.first().recorded());
     let instructions = sim.instructions();
-    let final_state = FinalState { waits: sim.shared::<Concurrency>().waits(), gids: parts.deployment.gids(), callers };
+    let (waits, goroutines) = (sim.shared::<Concurrency>().waits(), sim.shared::<Concurrency>().goroutines());
+    let final_state = FinalState { waits, goroutines, gids: parts.deployment.gids(), callers };
 
     // The implementation's destructors run here, and can panic, too.
     let _ = panics::catch(|| drop(simulation));

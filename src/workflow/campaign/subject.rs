@@ -355,7 +355,7 @@ impl Subject {
     /// Returns the error for a question about an implementation whose statements raftlab cannot record.
     pub(crate) fn without_probes(&self) -> Failed {
         Failed::usage(format!(
-            "--field, --writes, --code and --line are for labs in Go, and are not available for {}. --states shows each change \
+            "--field, --writes, --code, --line and --goroutines are for labs in Go, and are not available for {}. --states shows each change \
              of Raft's variables, and the trace has your own log lines",
             if self.is_in_go() { "a library" } else { "Rust" }
         ))

@@ -38,9 +38,10 @@ impl Execution<'_, '_> {
 impl<'b, 'a> Contracts<'b, 'a> {
     /// Returns the cause of the first result that differs from the model's.
     pub(super) fn wrong_answer(&self) -> Option<Breach> {
-        let mut wrong = self.model.executions.iter().filter(|execution| self.is_wrong(execution));
+        let mut wrong = self.model.executions.iter().filter(|one| self.depends_on(one.exchange) && self.is_wrong(one));
         let executed = wrong.next().and_then(|execution| self.cause_of(execution));
-        let unfounded = self.exchanges.all.iter().find_map(|exchange| self.unfounded(exchange));
+        let unfounded =
+            self.exchanges.all.iter().filter(|one| self.depends_on(one)).find_map(|one| self.unfounded(one));
         first([executed, unfounded].into_iter().flatten())
     }
 
@@ -48,7 +49,7 @@ impl<'b, 'a> Contracts<'b, 'a> {
     fn is_wrong(&self, execution: &Execution<'b, 'a>) -> bool {
         let exchange = execution.exchange;
         let Some(reply) = exchange.reply.filter(|_| !exchange.is_move()) else { return false };
-        let (outcome, client) = (reply.message.outcome(), exchange.operation.client);
+        let (outcome, client) = (exchange.answer(), exchange.operation.client);
         let is_cited = self.cites(client, reply.at);
         if outcome == Outcome::Refused {
             // A clerk can pass on the empty error of a server that has forgotten to set one.
@@ -95,7 +96,7 @@ impl<'b, 'a> Contracts<'b, 'a> {
     /// Describes a result that a handler has given without an executed entry.
     fn unfounded(&self, exchange: &Exchange<'a>) -> Option<Breach> {
         let reply = exchange.reply.filter(|_| exchange.group.is_some() && !self.record.interfaces.starts_elsewhere)?;
-        let (outcome, server) = (reply.message.outcome(), reply.server);
+        let (outcome, server) = (exchange.answer(), reply.server);
         if outcome == Outcome::Refused || exchange.executed.is_some_and(|(at, _)| at <= reply.at) {
             return None;
         }

@@ -75,8 +75,8 @@ impl<'b, 'a> Contracts<'b, 'a> {
     }
 
     pub(super) fn clerk(&self) -> Option<Breach> {
-        let mut calls = self.calls_of_clerks().filter(|call| matches!(call.function, Function::Get | Function::Put));
-        calls.find_map(|call| self.breach_of_clerk(call))
+        let calls = self.calls_of_clerks().filter(|call| matches!(call.function, Function::Get | Function::Put));
+        calls.filter(|call| self.depends_on_call(call)).find_map(|call| self.breach_of_clerk(call))
     }
 
     /// Returns the mistake of the clerk through which a controller has sent a request, if it has made one.
@@ -196,9 +196,7 @@ impl<'b, 'a> Contracts<'b, 'a> {
         let call = self
             .calls_of_clerks()
             .find(|call| call.requests.contains(&exchange.id()) && call.returned(self.end).is_none())?;
-        let is_result = |own: &&&Exchange<'_>| {
-            own.delivered(self.end).is_some_and(|reply| reply.message.outcome() != Outcome::Refused)
-        };
+        let is_result = |own: &&&Exchange<'_>| own.delivered(self.end).is_some() && own.answer() != Outcome::Refused;
         let tries = self.tries(call);
         let answered: Vec<&&Exchange<'_>> = tries.iter().filter(is_result).collect();
         let (first, reply) = (answered.first().filter(|_| answered.len() >= RESULTS)?, answered[0].reply?);

@@ -179,6 +179,14 @@ impl<'a> Exchange<'a> {
         self.reply.filter(|reply| reply.delivered.is_some_and(|at| at <= until))
     }
 
+    /// Returns what its reply claims. If `Submit` has had no result, `ErrMaybe` only tells the clerk to try again.
+    pub(super) fn answer(&self) -> Outcome {
+        let Some(reply) = self.reply else { return Outcome::Refused };
+        let lacks_result = self.submit.is_some_and(|call| !call.result(0).is_some_and(is_ok));
+        let is_maybe = unquoted(reply.message.text("Err")) == Answer::MAYBE;
+        if lacks_result && is_maybe { Outcome::Refused } else { reply.message.outcome() }
+    }
+
     /// Returns what the state machine has made of it. A handler can give up before it knows that.
     pub(super) fn observed(&self) -> Option<Outcome> {
         let answered = self.reply.map(|reply| reply.message.outcome());

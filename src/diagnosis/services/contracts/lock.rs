@@ -168,6 +168,24 @@ impl<'b, 'a> Contracts<'b, 'a> {
             Some(format!("its last request was {}, with the reply {}", last.named(), last.reply?.message))
         });
         let place = last.and_then(|last| self.place_of_request(last)).or_else(|| self.exit_of(operation, None));
-        Some(Breach::new(at, duty, sentence).line(place, "it was last here").notes(note))
+        let mut breach = Breach::new(at, duty, sentence);
+        if let Some(write) = last.and_then(|last| self.unknown_word_in(last)) {
+            let value = write.request.arguments.text("Value");
+            breach = breach.line(
+                self.place_of_request(write),
+                format!("Release wrote {value} here, which Acquire does not take for a free lock"),
+            );
+        }
+        Some(breach.line(place, "it was last here").notes(note))
+    }
+
+    /// Returns the Put of a Release, if an Acquire has read its text, and has not even tried to take the lock.
+    fn unknown_word_in(&self, read: &Exchange<'a>) -> Option<&'b Exchange<'a>> {
+        let write = self.model.execution(read)?.write?;
+        let has_text = write.request.arguments.field("Value").is_some();
+        let mut puts = self.exchanges.of_operation(read.operation).filter(|own| own.function == Function::Put);
+        let has_tried = puts.any(|put| put.executed > write.executed);
+        let is_between_both = (write.operation.name, read.operation.name) == ("Release", "Acquire");
+        (is_between_both && has_text && !has_tried).then_some(write)
     }
 }

@@ -8,7 +8,7 @@ use super::{Breach, Contracts, first};
 use crate::base::{Command, Incarnation, Index, Instant, SourcePlace};
 use crate::runner::Duty;
 use crate::sources::Line;
-use crate::trace::internal::{FieldValue, Function, Stack, Usage};
+use crate::trace::internal::{Access, FieldValue, Function, Stack, Usage};
 
 /// A message of Raft for which the state machine needs a call.
 #[derive(Clone, Copy)]
@@ -46,30 +46,6 @@ impl<'a> Contracts<'_, 'a> {
     pub(super) fn calls_of(&self, function: Function) -> impl DoubleEndedIterator<Item = &'a InterfaceCall> + use<'a> {
         let (calls, end) = (self.record.interfaces.calls.iter(), self.end);
         calls.filter(move |call| call.function == function && !call.is_nested && call.entered <= end)
-    }
-
-    /// Describes the first message with which Raft has broken its own contract.
-    pub(super) fn wrong_delivery(&self) -> Option<(Instant, String)> {
-        let mut all = Vec::new();
-        for (server, life) in &self.record.interfaces.lives {
-            let mut last = 0;
-            for (at, passage) in self.passages(life) {
-                let (Passage::Command(index, _) | Passage::Snapshot { index, is_saved: false, .. }) = passage else {
-                    continue;
-                };
-                if *index < last {
-                    let what = if matches!(passage, Passage::Command(..)) { "the entry" } else { "a snapshot" };
-                    all.push((*at, format!("at {at}, Raft gave the service of {server} {what} with index {index} after index {last}; fix that first")));
-                    break;
-                }
-                last = *index;
-            }
-        }
-        let repeated = self.record.operations.raft_failed.filter(|at| *at <= self.end);
-        let note = |at| {
-            format!("at {at}, Raft gave a service an entry twice, or another one than to the others; fix that first")
-        };
-        all.into_iter().chain(repeated.map(|at| (at, note(at)))).min_by_key(|(at, _)| *at)
     }
 
     /// Returns the first breach on the servers of a group, or of all.
@@ -130,7 +106,7 @@ impl<'a> Contracts<'_, 'a> {
                 let breach = Breach::new(call.entered, Duty::ExecuteEntry, sentence);
                 return Some(breach.line(self.callers(call).first(), "this line made the second call"));
             }
-            (Function::Restore, Some(Due::Snapshot { content, .. })) if content_of(call) != Some(content) => {
+            (Function::Restore, Some(Due::Snapshot { content, .. })) if self.restores_another(call, content) => {
                 return None;
             }
             (Function::Snapshot, _) => {
@@ -142,6 +118,12 @@ impl<'a> Contracts<'_, 'a> {
         progress.due = None;
         progress.covered = call.index;
         None
+    }
+
+    /// A service can store more in a snapshot than its state machine has made, such as the index. So unknown bytes prove nothing.
+    fn restores_another(&self, call: &InterfaceCall, due: &FieldValue) -> bool {
+        let is_known = |given: &FieldValue| is_empty(given) || self.record.interfaces.snapshots.contains_key(given);
+        content_of(call).is_none_or(|given| given != due && is_known(given))
     }
 
     fn missed(&self, server: Incarnation, at: Instant, due: Due<'_>) -> Breach {
@@ -206,6 +188,13 @@ impl<'a> Contracts<'_, 'a> {
         if is_empty(content) {
             return (index > 0).then(|| self.gave_nothing(server, at, index, statement));
         }
+        // A service that wraps a snapshot has just made it.
+        let is_wrapped = progress.made.iter().all(|(made, _)| *made != content);
+        let content = if is_wrapped {
+            progress.made.last().filter(|_| self.makes_snapshots_in_turn(statement))?.0
+        } else {
+            content
+        };
         let mut indices = progress.made.iter().filter(|(made, _)| *made == content).map(|(_, covered)| *covered);
         let covered = indices.clone().next_back()?;
         // Entries that need no call can lie in between.
@@ -223,6 +212,12 @@ impl<'a> Contracts<'_, 'a> {
         );
         let caller = statement.iter().find(|place| !place.is_in_raft());
         Some(Breach::new(at, Duty::MatchSnapshot, sentence).line(caller, "this line gave the snapshot to Raft"))
+    }
+
+    /// Returns whether the goroutine that takes Raft's messages runs a statement, so that no other snapshot can come in between.
+    fn makes_snapshots_in_turn(&self, statement: &Stack) -> bool {
+        let outermost = statement.last().zip(self.record.paths.taker.last());
+        outermost.is_some_and(|(own, taker)| self.explainer.are_in_one_function(own, taker))
     }
 
     fn gave_nothing(&self, server: Incarnation, at: Instant, index: Index, statement: &Stack) -> Breach {
@@ -278,10 +273,46 @@ impl<'a> Contracts<'_, 'a> {
         let maker = maker.and_then(|call| call.returned(self.end)).and_then(|end| end.statement.first());
         let sentence = format!("{server} restored a snapshot through index {}, and then lacked {what}", restore.index);
         let breach = Breach::new(restore.entered, Duty::KeepState, sentence);
-        if self.record.interfaces.snapshots.get(content).is_some_and(|bytes| lacks(bytes)) {
+        // `Restore` can get a part of the bytes that Raft has.
+        let life = self.record.interfaces.lives.get(&server)?;
+        let whole = life.passages.iter().rev().find_map(|(at, passage)| match passage {
+            Passage::Snapshot { index, content, .. } if *at <= restore.entered && *index == restore.index => {
+                Some(content)
+            }
+            _ => None,
+        });
+        let bytes = [content].into_iter().chain(whole).find_map(|known| self.record.interfaces.snapshots.get(known));
+        if bytes.is_some_and(|bytes| lacks(bytes)) {
             return Some(breach.line(maker, "the bytes that this line returned do not contain it"));
         }
         let exit = restore.returned(self.end).and_then(|end| end.statement.first());
+        let breach =
+            breach.line(self.write_after(restore, "[\""), "this line wrote the state after Restore had returned");
         Some(breach.line(exit, "this function restored the snapshot").line(maker, "this function made it"))
+    }
+
+    /// Returns the first statement that has replaced the state of a starting server, after this call had restored it.
+    /// The paths of the fields in question contain `element`.
+    pub(super) fn write_after(&self, restore: &'a InterfaceCall, element: &str) -> Option<&'a SourcePlace> {
+        let (server, declaration) = (restore.server.filter(|_| !restore.is_taker)?, self.declaration(restore)?);
+        let function = self.function_of(declaration)?;
+        let path = self.record.paths.starts.get(&server)?;
+        let is_inside = |access: &Access| self.place_in(&access.stack, function).is_some();
+        let (earlier, later) = path.split_at(path.iter().rposition(is_inside)? + 1);
+        let is_of_state = |write: &&Access| {
+            let mut restored = earlier.iter().filter(|access| access.usage == Usage::Writes && is_inside(access));
+            // gob writes without a statement. So these fields also show where the state is.
+            let mut fields = self
+                .record
+                .states
+                .changes
+                .iter()
+                .filter(|change| change.server == server && change.field.path.contains(element));
+            restored.any(|access| access.covers(write.address)) || fields.any(|change| write.touches(&change.field))
+        };
+        let mut writes = later
+            .iter()
+            .filter(|access| access.usage == Usage::Writes && access.stack[0].folder() == declaration.folder());
+        writes.find(is_of_state)?.stack.first()
     }
 }

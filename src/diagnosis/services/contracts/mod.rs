@@ -4,7 +4,7 @@
 //!
 //! | File | Contract |
 //! |---|---|
-//! | `machine` | Raft delivers in order. The state machine gets each entry and each snapshot, and its snapshots fit their indices. |
+//! | `machine` | The state machine gets each entry and each snapshot, and its snapshots fit their indices. |
 //! | `submit` | `Submit` returns its own result, and does not wait for ever. |
 //! | `model`, `answers` | A server's answers follow from the writes and the moves before them. |
 //! | `state` | The write, the snapshot or the step of a move behind a wrong answer |
@@ -29,15 +29,18 @@ mod submit;
 #[cfg(test)]
 pub(in crate::diagnosis) mod tests;
 
-use self::exchange::Exchanges;
+use self::exchange::{Exchange, Exchanges, unquoted};
 use self::model::Model;
 use super::ServiceRecord;
+use super::dependence::Dependence;
+use super::interfaces::InterfaceCall;
 use crate::base::{ClientId, Instant, SourcePlace};
 use crate::cluster::LabKind;
 use crate::diagnosis::explainer::Explainer;
 use crate::fact::internal::Fact;
 use crate::oracle::Subject;
-use crate::runner::internal::{Diagnosis, Duty, Finding};
+use crate::runner::internal::{Datum, Diagnosis, Duty, Finding, Location};
+use crate::trace::internal::Work;
 
 /// A broken contract.
 struct Breach {
@@ -82,6 +85,7 @@ struct Contracts<'b, 'a> {
     explainer: &'b Explainer<'a>,
     record: &'a ServiceRecord,
     finding: &'b Finding,
+    dependence: Dependence,
     end: Instant,
     exchanges: &'b Exchanges<'a>,
     model: &'b Model<'b, 'a>,
@@ -90,6 +94,27 @@ struct Contracts<'b, 'a> {
 impl Contracts<'_, '_> {
     fn has_fact(&self, test: impl Fn(&Fact) -> bool) -> bool {
         self.finding.evidence.iter().any(test)
+    }
+
+    /// Returns whether a mistake in a request can have reached the finding.
+    fn depends_on(&self, exchange: &Exchange<'_>) -> bool {
+        let [call, key] = exchange.operation.data();
+        let subject = match exchange.group {
+            _ if exchange.is_move() => Datum::Shard(exchange.shard()),
+            None if self.record.lab.has_groups() => Datum::Configurations,
+            _ => Datum::key(unquoted(exchange.key())),
+        };
+        self.dependence.is_reached(&[call, key, subject], exchange.request.sent, self.end)
+    }
+
+    /// The same for a call of a clerk, or of `Submit`. Without a request, nothing shows for which key it was.
+    fn depends_on_call(&self, call: &InterfaceCall) -> bool {
+        let handled = match (call.server, call.origin) {
+            (Some(server), Some(Work::Request(number))) => Some((server.server, number)),
+            _ => None,
+        };
+        let request = handled.or(call.requests.last().copied());
+        request.and_then(|request| self.exchanges.get(&request)).is_none_or(|exchange| self.depends_on(exchange))
     }
 
     /// Returns whether the finding is about the result of the call that a client had open at an instant.
@@ -129,11 +154,12 @@ impl Contracts<'_, '_> {
         if self.record.lab == LabKind::Machine {
             return first([self.machine(None), self.submit()].into_iter().flatten()).or_else(|| self.failed_submit());
         }
+        let own_group = finding.servers.first().map(|server| self.record.operations.group(*server));
         let breaches = [self.submit(), self.wrong_answer(), self.clerk(), self.lock(), self.controller()];
         first(breaches.into_iter().flatten())
             .or_else(|| self.unfinished_change())
             .or_else(|| self.standstill())
-            .or_else(|| self.machine(None).filter(|_| has_panicked))
+            .or_else(|| self.machine(own_group).filter(|_| has_panicked))
             .or_else(|| panic.and_then(|(place, message)| self.panic_after_copy(&place, message)))
     }
 }
@@ -147,23 +173,25 @@ impl Explainer<'_> {
         }
         let exchanges = &Exchanges::of(record, end);
         let model = &Model::of(record, exchanges);
-        let contracts = Contracts { explainer: self, record, finding, end, exchanges, model };
-        let breach = contracts.breach();
-        let of_raft = match &breach {
-            // What a service does with wrong messages is no mistake of its own.
-            Some(breach) => contracts.wrong_delivery().filter(|(at, _)| *at <= breach.at).map(|(_, note)| note),
-            None => contracts.without_leader(),
+        let contracts = Contracts {
+            explainer: self,
+            record,
+            finding,
+            dependence: record.dependence_of(finding),
+            end,
+            exchanges,
+            model,
         };
-        if let Some(note) = of_raft {
-            return Some(Diagnosis::UNKNOWN.note(note));
-        }
-        let Breach { at, duty, sentence, lines, notes, story } = breach?;
+        let Some(Breach { at, duty, sentence, lines, notes, story }) = contracts.breach() else {
+            return Some(Diagnosis::UNKNOWN.note(contracts.without_leader()?));
+        };
         let mut found = Diagnosis { notes, story, ..Diagnosis::missed(duty, sentence) };
         for (place, mut says) in lines {
             if self.line_is(&place, |line| line.telling_place() != place) {
                 says += &format!(", at the end of this block in line {}", place.line);
             }
-            found = found.line(self.at_place(&place, Some(at), &says));
+            let actor = contracts.actor_of(&place, at);
+            found = found.line(self.at_place(&place, Some(at), &says).map(|line| Location { actor, ..line }));
         }
         Some(found)
     }

@@ -7,6 +7,7 @@ use super::{Breach, Contracts, first};
 use crate::base::Instant;
 use crate::fact::internal::Fact;
 use crate::runner::Duty;
+use crate::runner::internal::Datum;
 use crate::trace::internal::{Assignment, Function, Invocation};
 
 const STEPS: [Function; 3] = [Function::FreezeShard, Function::InstallShard, Function::DeleteShard];
@@ -88,7 +89,11 @@ impl<'b, 'a> Contracts<'b, 'a> {
             Fact::StageTooEarly { shard, at, .. } => self.too_early(*shard as usize, *at),
             _ => None,
         });
-        let rival = self.model.effects().filter(|step| step.is_move()).find_map(|step| self.step_of_loser(step));
+        let rival = self
+            .model
+            .effects()
+            .filter(|step| step.is_move() && self.depends_on(step))
+            .find_map(|step| self.step_of_loser(step));
         let unmoved = self.operations().find_map(|operation| self.published_without_move(operation));
         first([too_early, rival, unmoved, self.missing_first()].into_iter().flatten())
     }
@@ -174,7 +179,8 @@ impl<'b, 'a> Contracts<'b, 'a> {
         let has_others = operation.requests.len() > self.exchanges.of_operation(operation).count();
         let lacks = |shard: &usize| {
             let is_assigned = change.old.shards[*shard] != 0 && change.new.shards[*shard] != 0;
-            is_assigned && self.step(change, *shard, Function::InstallShard).is_none()
+            let has_reached = self.dependence.is_reached(&[Datum::Shard(*shard)], at, self.end);
+            is_assigned && has_reached && self.step(change, *shard, Function::InstallShard).is_none()
         };
         let shard = change.moving_shards().find(lacks).filter(|_| !has_others)?;
         let what = format!(

@@ -6,8 +6,9 @@ use super::super::interfaces::InterfaceCall;
 use super::super::operations::Operation;
 use super::exchange::{Exchange, Outcome};
 use super::{Breach, Contracts};
-use crate::base::{Incarnation, Index, SourcePlace};
+use crate::base::{Incarnation, Index, Instant, SourcePlace};
 use crate::cluster::LabKind;
+use crate::runner::Actor;
 use crate::runner::internal::Change;
 use crate::sources::Line;
 use crate::trace::internal::{Access, Function, Usage, Work};
@@ -88,6 +89,29 @@ impl<'a> Contracts<'_, 'a> {
     pub(super) fn path_of_handler(&self, exchange: &Exchange<'a>) -> Vec<&'a Access> {
         let server = exchange.reply.map(|reply| reply.server).or(exchange.submit.and_then(|call| call.server));
         self.explainer.path_of(server, Work::Request(exchange.request.call.number))
+    }
+
+    /// Returns who has run a line of a breach. A breach has the instant of a reply, or of the beginning or the end of a call.
+    /// So the line is on the path of one of these, or its goroutine is unknown.
+    pub(super) fn actor_of(&self, place: &SourcePlace, at: Instant) -> Option<Actor> {
+        let mut paths = Vec::new();
+        for call in &self.record.interfaces.calls {
+            if call.entered == at || call.end.as_ref().is_some_and(|end| end.at == at) {
+                paths.push((call.server, call.entered, self.path_in(call)));
+            }
+        }
+        for exchange in &self.exchanges.all {
+            if let Some(reply) = exchange.reply.filter(|reply| reply.at == at) {
+                paths.push((Some(reply.server), exchange.request.sent, self.path_of_handler(exchange)));
+                paths.extend(exchange.do_op.map(|call| (call.server, call.entered, self.path_in(call))));
+            }
+        }
+        let mut actors = paths.into_iter().filter_map(|(server, since, path)| {
+            let access = path.iter().rfind(|access| access.stack.contains(place))?;
+            Some(Actor { server: server?, goroutine: Some(access.goroutine), step: [since, at] })
+        });
+        let first = actors.next()?;
+        actors.all(|other| (other.server, other.goroutine) == (first.server, first.goroutine)).then_some(first)
     }
 
     /// Returns where the function has ended that has called `Submit` for a request, or else the handler.

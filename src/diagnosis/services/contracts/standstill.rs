@@ -51,7 +51,7 @@ impl<'b, 'a> Contracts<'b, 'a> {
             (exchange.group.is_none() || reply.is_of_leader).then_some(&reply.message)
         };
         let answered: Vec<&Exchange<'_>> = recent.iter().copied().filter(|one| answer(one).is_some()).collect();
-        let refused = answered.iter().rfind(|one| answer(one).is_some_and(|reply| reply.outcome() == Outcome::Refused));
+        let refused = answered.iter().rfind(|one| one.answer() == Outcome::Refused);
         match (refused, answered.last()) {
             (Some(last), _) => {
                 let breach = self.refusal(last)?;

@@ -9,6 +9,7 @@ use super::{Breach, Contracts};
 use crate::base::SourcePlace;
 use crate::fact::internal::Fact;
 use crate::runner::internal::{Change, Duty};
+use crate::trace::Writer;
 use crate::trace::internal::{FieldValue, Function};
 
 impl<'b, 'a> Contracts<'b, 'a> {
@@ -38,6 +39,16 @@ impl<'b, 'a> Contracts<'b, 'a> {
         }
         let index = shard.set_by.and_then(|step| step.executed).map_or(0, |(_, index)| index);
         let what = format!("the status of shard {}", exchange.shard());
+        let restore = self.calls_of(Function::Restore).rfind(|call| call.server == Some(server) && call.entered <= at);
+        if let Some(restore) = restore.filter(|restore| restore.index >= index)
+            && let Some(place) = self.write_after(restore, &format!("[{}]", exchange.shard()))
+        {
+            let sentence = format!("{server} changed the state of its shards after it had restored its snapshot");
+            return Some(
+                Breach::new(restore.entered, Duty::KeepState, sentence)
+                    .line(Some(place), "this line wrote it while the server started"),
+            );
+        }
         // A snapshot can only have lost a status that the group has followed before.
         let has_been_followed = if is_refused { shard.was_served } else { self.has_been_refused(execution) };
         if has_been_followed && let Some(breach) = self.lost_by_snapshot((server, at), index, &what, |_| false) {
@@ -141,8 +152,11 @@ impl<'b, 'a> Contracts<'b, 'a> {
             }
             _ => {
                 let index = install.and_then(|install| install.executed).map_or(index, |(_, index)| index);
-                self.lost_by_snapshot((server, at), index, &what, lacks).or_else(|| {
-                    let change = fields.iter().max_by_key(|change| change.at).filter(|change| change.at > written)?;
+                let last = fields.iter().max_by_key(|change| change.at).filter(|change| change.at > written);
+                // What a handler or a timer writes does not come from a snapshot.
+                let is_overwritten = last.is_some_and(|change| change.field.writer == Writer::Other);
+                self.lost_by_snapshot((server, at), index, &what, lacks).filter(|_| !is_overwritten).or_else(|| {
+                    let change = last?;
                     let sentence = format!("{server} lost {what} at {}", change.at);
                     let says = change.fact().text(self.explainer.terms);
                     Some(Breach::new(change.at, Duty::FollowVersions, sentence).line(change.statement.first(), says))

@@ -49,10 +49,12 @@ impl<'a> Contracts<'_, 'a> {
             };
             let Some((entry @ Entry { index, .. }, _)) = &call.entry else {
                 let what = "although Raft had not accepted its command".to_owned();
-                return (!self.record.interfaces.starts_elsewhere).then(|| breach(Duty::WaitForCommand, what));
+                let is_cause = !self.record.interfaces.starts_elsewhere && self.depends_on_call(call);
+                return is_cause.then(|| breach(Duty::WaitForCommand, what));
             };
             let rival = successes.insert((self.record.operations.group(server.server), *index), server);
             let breach = match (self.record.operations.fate(entry), rival) {
+                (_, None) if !self.depends_on_call(call) => return None,
                 (Fate::Replaced(at), _) if at <= end.at => {
                     breach(Duty::RecogniseEntry, format!("but another command had been committed at its index {index}"))
                 }

@@ -6,7 +6,7 @@
 //!
 //! What a correct Raft may do: it may commit an entry of an earlier term once every server has it. Then every later
 //! leader has it, too (§5.4.2). It may also count its commit index up, through entries of earlier terms, to an entry of
-//! its own term that a majority has, or to one that another server has already committed. After a change of the
+//! its own term that a majority has, or to one that the group has already committed. After a change of the
 //! members, it may still count the earlier ones for the entries that it had by then.
 
 use crate::base::{Incarnation, Index, Instant, Membership, PerServer, Quorum, ServerId, Term};
@@ -23,6 +23,8 @@ pub(in crate::oracle) struct CommitCertificate {
     members: PerServer<Option<Membership>>,
     /// The members before each server's last change, and the end of its log at that time.
     earlier: PerServer<Option<(Membership, Index)>>,
+    /// What the group had committed before this event. A restart does not lower it.
+    committed: Index,
 }
 
 impl CommitCertificate {
@@ -57,6 +59,10 @@ impl CommitCertificate {
         let Some(entry) = leader.log.term(index) else {
             return violation(Fact::OwnLogEnds { index: leader.log.last_index() });
         };
+        let is_committed = index <= self.committed && world.committed().term(index) == Some(entry);
+        if is_committed || index <= leader.now.base_index {
+            return Ok(());
+        }
         let holds = |seen: &Seen| seen.log.holds(index, entry);
         let is_everywhere = || world.members().all().all(|member| world.seen(member).is_some_and(holds));
         let is_known = world.all().any(|(id, seen)| id != server.server && seen.highest_commit >= index && holds(seen));
@@ -97,8 +103,9 @@ impl Oracle for CommitCertificate {
                     && let Some(term) = world.committing_term(seen)
                 {
                     world.count_judged();
-                    return self.judge(world, at, server, seen, term);
+                    self.judge(world, at, server, seen, term)?;
                 }
+                self.committed = world.committed().last_index();
             }
             _ => {}
         }

@@ -8,36 +8,25 @@
 //!
 //! - Followers in a later term. Another leader may have truncated their logs already.
 //! - A match index that falls, and a next index at or below it. Both only cost time.
-//! - A match index in a snapshot that the follower has accepted. In the editions of 2021 and 2022, it only installs the
-//!   snapshot when its service asks for that (`CondInstallSnapshot`). The entries are committed, so this is safe.
-//! - A new leader that starts with a match index in its own snapshot. These entries are committed, so no commit depends
-//!   on it. To raise a match index there later is an error: the leader then never sends the snapshot again.
+//! - A match index within what the group has committed. No commit depends on it. If a follower then never gets these
+//!   entries, the rules about progress report that.
 
-use crate::base::{Incarnation, Index, Instant, PerServer, ServerId};
+use crate::base::{Index, Instant, ServerId};
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Seen, World};
-use crate::trace::internal::{Description, Event, Progress, ReplyDescription, Role};
+use crate::trace::internal::{Event, Progress, Role};
 
 pub(in crate::oracle) const RULE: &str = "match truth";
 
 /// Checks what leaders assume about their followers.
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct MatchTruth {
-    /// By server, its life and the index of the last snapshot that it has accepted.
-    accepted: PerServer<(u32, Index)>,
+    /// What the group had committed before this event. A wrong match index can cause a commit in the same step.
+    committed: Index,
 }
 
 impl MatchTruth {
-    fn answered(&mut self, world: &World, server: Incarnation, reply: &ReplyDescription) {
-        if let Some(request) = world.answered()
-            && let Description::InstallSnapshot { term, last_included_index, .. } = request.what
-            && reply.term().is_some_and(|replied| replied <= term)
-        {
-            *self.accepted.of(server.server) = (server.life, last_included_index);
-        }
-    }
-
     /// Returns the fact that contradicts what a leader believes about a follower, if there is one.
     fn contradiction(
         &self,
@@ -45,15 +34,12 @@ impl MatchTruth {
         leader: &Seen,
         follower: ServerId,
         Progress { next_index, match_index }: Progress,
-        before: Option<&Progress>,
     ) -> Option<Fact> {
         let last_index = leader.log.last_index();
         if next_index > last_index + 1 {
             return Some(Fact::LeaderLogEnds { index: last_index });
         }
-        // A new leader may assume that everybody has what its own snapshot covers.
-        let is_raised = before.is_some_and(|before| before.match_index < match_index);
-        if !is_raised && match_index <= leader.now.base_index {
+        if match_index <= self.committed.max(leader.now.base_index) {
             return None;
         }
         let seen = world.seen(follower).filter(|seen| seen.now.current_term <= leader.now.current_term)?;
@@ -61,18 +47,13 @@ impl MatchTruth {
             return Some(Fact::LeaderLogEnds { index: last_index });
         }
         let expected = leader.log.term(match_index)?;
-        if seen.log.holds(match_index, expected) || self.has_accepted(world, follower, match_index) {
+        if seen.log.holds(match_index, expected) {
             return None;
         }
         Some(match seen.log.term(match_index) {
             Some(term) => Fact::FollowerEntryDiffers { follower, term, leader_term: expected },
             None => Fact::LogOfServerEnds { server: follower, index: seen.log.last_index() },
         })
-    }
-
-    fn has_accepted(&self, world: &World, follower: ServerId, index: Index) -> bool {
-        let (life, accepted) = self.accepted.get(follower).copied().unwrap_or_default();
-        index <= accepted && world.life(Incarnation { server: follower, life }).is_some()
     }
 }
 
@@ -85,12 +66,9 @@ impl Oracle for MatchTruth {
         severity: Severity::Safety,
         of_course: false,
     }];
-    const HEARS: Heard = Heard::INSPECTED.and(Heard::ANSWERED);
+    const HEARS: Heard = Heard::INSPECTED;
 
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
-        if let Event::ReplySent { server, description, .. } = *event {
-            self.answered(world, server, description);
-        }
         let Event::Inspected { server, progress, .. } = *event else { return Ok(()) };
         let Some(leader) = world.life(server).filter(|seen| seen.now.role == Role::Leader) else { return Ok(()) };
         let term = leader.now.current_term;
@@ -103,13 +81,14 @@ impl Oracle for MatchTruth {
             if *now != Progress::default() {
                 world.count_judged();
             }
-            if let Some(truth) = self.contradiction(world, leader, follower, *now, before) {
+            if let Some(truth) = self.contradiction(world, leader, follower, *now) {
                 let Progress { next_index, match_index } = *now;
                 let belief = Fact::LeaderBelieves { at, leader: server, term, match_index, next_index, follower };
                 let servers = vec![server.server, follower];
                 return Err(Violation { rule: RULE, at, servers, evidence: vec![belief, truth] });
             }
         }
+        self.committed = world.committed().last_index();
         Ok(())
     }
 }
@@ -185,21 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn accepted_snapshot_counts_before_it_is_installed() {
-        let believes = |of_s1| leader(1).base(2, 1).log(&[1]).progress(&[(0, 0), of_s1, (1, 0)]);
-        let accepted = || {
-            let mut history = led::<MatchTruth>();
-            history.at(400).shows(1, follower(1).vote(0).log(&[1])).shows(0, believes((1, 0)));
-            history.install(0, 1, 1, (2, 1)).delivered().installed(1).at(401);
-            history
-        };
-        accepted().shows(0, believes((3, 2))).legal();
-        accepted().shows(0, believes((4, 3))).illegal(401, &[0, 1]);
-        accepted().crash(1).start(1).shows(1, follower(1).log(&[1])).shows(0, believes((3, 2))).illegal(401, &[0, 1]);
-    }
-
-    #[test]
-    fn only_the_initial_match_index_may_assume_the_snapshot() {
+    fn match_index_may_move_within_the_snapshot() {
         let believes = |of_s1| leader(1).base(2, 1).log(&[1]).progress(&[(0, 0), of_s1, (1, 0)]);
         let behind = || {
             let mut history = led::<MatchTruth>();
@@ -208,7 +173,7 @@ mod tests {
         };
         behind().shows(0, believes((3, 2))).shows(0, believes((2, 2))).legal();
         behind().shows(0, believes((4, 3))).illegal(401, &[0, 1]);
-        behind().shows(0, believes((1, 0))).shows(0, believes((3, 2))).illegal(401, &[0, 1]);
+        behind().shows(0, believes((1, 0))).shows(0, believes((3, 2))).legal();
     }
 
     #[test]

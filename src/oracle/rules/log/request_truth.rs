@@ -92,7 +92,9 @@ impl RequestTruth {
                 world.life(call.from)?;
                 let log = world.leader_log(term).filter(|log| log.leader == call.from.server)?;
                 let last = prev_log_index + entries as Index;
-                if !log.has_compacted(prev_log_index) && log.term(prev_log_index) != Some(prev_log_term) {
+                // A solution can keep an entry of its own at index 0, whose term raftlab does not know.
+                let is_known = prev_log_index > 0 && !log.has_compacted(prev_log_index);
+                if is_known && log.term(prev_log_index) != Some(prev_log_term) {
                     return Some(Fact::HasAtIndex { term: log.term(prev_log_index), index: prev_log_index });
                 }
                 if !log.has_compacted(last) && log.term(last).is_none() {

@@ -261,12 +261,24 @@ stories! { check;
 }
 
 #[test]
-fn wrong_delivery_of_raft_comes_first() {
+fn gap_without_a_command_is_no_wrong_delivery() {
     let mut story = Story::of(Machine);
-    story.submitted().counts(1).submitted().counts(2).takes_snapshot(1, b"1").submitted().counts(2);
+    story.submitted().counts(1).hides_entry().submitted().counts(2);
     let diagnosis = story.calls(DoOp, vec![], vec![]).diagnosis();
-    assert!(diagnosis.step.is_none());
-    assert!(diagnosis.notes[0].contains("a snapshot with index 1 after index 2"), "{:?}", diagnosis.notes);
+    assert!(!diagnosis.follows_delivery && diagnosis.step.is_some(), "{diagnosis:?}");
+}
+
+#[test]
+fn wrong_delivery_of_raft_comes_first_unless_the_service_has_skipped_it() {
+    for restores in [true, false] {
+        let mut story = Story::of(Machine);
+        story.submitted().counts(1).submitted().counts(2).submitted().counts(3).takes_snapshot(1, b"1");
+        story.when(restores, |story| story.calls(Restore, vec![FieldValue::bytes(b"1")], vec![]));
+        story.takes_snapshot(4, b"4").calls(Restore, vec![FieldValue::bytes(b"4")], vec![]);
+        let diagnosis = story.submitted().counts(5).calls(DoOp, vec![], vec![]).diagnosis();
+        let is_named = diagnosis.notes.iter().any(|note| note.contains("a snapshot through index 1 after index 3"));
+        assert_eq!([diagnosis.follows_delivery, is_named, diagnosis.step.is_none()], [restores; 3], "{diagnosis:?}");
+    }
 }
 
 #[test]

@@ -57,6 +57,7 @@ pub(super) struct Story {
 impl Story {
     pub(super) fn of(lab: LabKind) -> Story {
         let record = ServiceRecord {
+            transfers: Default::default(),
             lab,
             servers: 1,
             follows_entries: true,
@@ -80,9 +81,9 @@ impl Story {
         let listing = Listing::default();
         let mut explainer = explainer(&[], &listing);
         explainer.service = Some(&self.record);
-        explainer
-            .broken_contract(&Finding::new(self.rule, self.evidence.clone()), self.now)
-            .unwrap_or(Diagnosis::UNKNOWN)
+        let finding = Finding { at: Some(self.now), ..Finding::new(self.rule, self.evidence.clone()) };
+        let found = explainer.broken_contract(&finding, self.now).unwrap_or(Diagnosis::UNKNOWN);
+        self.record.after_misdelivery(&finding, found)
     }
 
     pub(super) fn when(&mut self, holds: bool, more: impl FnOnce(&mut Self) -> &mut Self) -> &mut Self {
@@ -236,6 +237,12 @@ impl Story {
     pub(super) fn takes(&mut self, is_own: bool) -> &mut Self {
         let (server, index) = (self.later().server(), self.index());
         self.event(&Event::Applied { server, index, command: &Command::integer(if is_own { index } else { 99 }) })
+    }
+
+    /// Raft adds an entry, and never delivers it.
+    pub(super) fn hides_entry(&mut self) -> &mut Self {
+        self.indices[self.server().server.number()] += 1;
+        self
     }
 
     pub(super) fn takes_snapshot(&mut self, index: Index, snapshot: &[u8]) -> &mut Self {
