@@ -6,13 +6,13 @@ score.py sums the lines up. docs/design/accuracy.md describes the method.
 """
 
 import argparse
-import itertools
 import json
 import random
 import shutil
 import subprocess
 import sys
 import tempfile
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -71,20 +71,29 @@ class Bench:
                 break
         sys.exit("the solution has too many errors of its own; choose another one")
 
-    def plant(self, mistakes: list[Record]) -> Record:
-        originals = {mistake["file"]: (self.module / mistake["file"]).read_bytes() for mistake in mistakes}
+    def replace(self, old: str, new: str) -> bool:
+        """Makes an edit of a habit in all files. Returns whether any has the text."""
+        files = [file for file in self.module.rglob("*.go") if old in file.read_text()]
+        for file in files:
+            file.write_text(file.read_text().replace(old, new.replace("$0", old)))
+        return bool(files)
+
+    def plant(self, mistakes: list[Record], edits: Sequence[list[str]] = ()) -> Record:
+        originals = {file: file.read_bytes() for file in self.module.rglob("*.go")}
         for mistake in sorted(mistakes, key=lambda mistake: mistake["bytes"], reverse=True):
             file = self.module / mistake["file"]
             source = file.read_bytes()
             start, end = mistake["bytes"]
             file.write_bytes(source[:start] + mistake["text"].encode() + source[end:])
-        messages = self.run()
+        messages = self.run() if all(self.replace(old, new) for old, new in edits) else None
         for path, source in originals.items():
-            (self.module / path).write_bytes(source)
+            path.write_bytes(source)
         case: Record = {"mistakes": mistakes, "rules": self.rules, "failed": [], "problems": None}
         if messages:
             runs = [message for message in messages if message["type"] == "run"]
             case["failed"] = [name(run) for run in runs if run["failure"]]
+            findings = [(run, finding) for run in runs if run["failure"] for finding in [run["failure"], *run.get("also", [])]]
+            case["findings"] = [{"test": name(run), "rule": finding["rule"], "at_us": finding["at_us"]} for run, finding in findings]
             case["problems"] = [problem for problem in messages[-1]["problems"] if problem["rank"] != "warning"]
         return case
 
@@ -99,19 +108,6 @@ def possible_mistakes(module: Path, package: str) -> list[Record]:
     return [one | {"file": str(Path(one["file"]).relative_to(module))} for one in json.loads(listed.stdout)]
 
 
-def independent_pairs(cases: list[Record]) -> list[Record]:
-    """Combines mistakes in different functions, if neither alone has the rule of the other one's first report."""
-    pairs = []
-    for one, other in itertools.combinations(cases, 2):
-        leads = [case["problems"][0]["rule"] for case in (one, other)]
-        shares_rule = json.dumps(leads[0]) in json.dumps(other) or json.dumps(leads[1]) in json.dumps(one)
-        if not shares_rule and one["mistakes"][0]["function"] != other["mistakes"][0]["function"]:
-            mistakes = [case["mistakes"][0] | {"rule": lead} for case, lead in zip((one, other), leads, strict=True)]
-            failed = sorted({*one["failed"], *other["failed"]})
-            pairs.append({"mistakes": mistakes, "rules": one["rules"], "failed": failed})
-    return pairs
-
-
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("raftlab", type=Path)
@@ -123,7 +119,6 @@ def main() -> None:
     parser.add_argument("--timeout", type=int, default=40, help="seconds for each case")
     parser.add_argument("--fail-fast", action="store_true", help="end each case at its first failure")
     parser.add_argument("--again", type=Path, help="repeat the failed tests of the reported cases in this earlier output")
-    parser.add_argument("--pairs", action="store_true", help="with --again, plant two of these mistakes at a time")
     options = parser.parse_args()
 
     with tempfile.TemporaryDirectory() as scratch:
@@ -132,7 +127,6 @@ def main() -> None:
         bench = Bench(options.raftlab.resolve(), module, options.tests.split(","), options.timeout)
         if options.again:
             cases = [case for case in map(json.loads, options.again.read_text().splitlines()) if case["problems"]]
-            cases = independent_pairs(cases) if options.pairs else cases
         else:
             bench.skip_own_errors()
             cases = [{"mistakes": [mistake]} for mistake in possible_mistakes(module, options.package)]

@@ -29,12 +29,6 @@ def underlined(case: Record) -> list[Record]:
     return [location for location in firsts if location.get("wrong", True)]
 
 
-def are_apart(case: Record) -> bool:
-    """Returns whether no report shows the rule of one mistake as a consequence or a part of the other one."""
-    rules = {mistake["rule"] for mistake in case["mistakes"]}
-    return not any(rules <= {problem["rule"], *problem["also"], *problem["causes"]} for problem in case["problems"])
-
-
 def show(title: str, results: list[bool]) -> None:
     if results:
         print(f"{title}: {sum(results)} of {len(results)} ({sum(results) / len(results):.0%})")
@@ -45,13 +39,11 @@ def main() -> None:
         cases = [json.loads(line) for line in lines]
     show("too slow, or does not compile", [case["problems"] is None for case in cases])
     show("no error", [case["problems"] == [] for case in cases])
-    singles = [case for case in cases if case["problems"] and len(case["mistakes"]) == 1]
-    pairs = [case for case in cases if case["problems"] and len(case["mistakes"]) == 2]
+    singles = [case for case in cases if case["problems"]]
     show("first location in the right function", [is_among_first(1, case) for case in singles])
     show("one of the first three", [is_among_first(3, case) for case in singles])
     show("right among the underlined lines", [is_right(line, case) for case in singles for line in underlined(case)])
     show("several reports", [len(case["problems"]) > 1 for case in singles])
-    show("two mistakes stay apart", [are_apart(case) for case in pairs])
 
 
 if __name__ == "__main__":

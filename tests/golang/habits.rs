@@ -3,7 +3,7 @@
 //! Each solution costs a compilation, so it gets as many habits as go together. In sweeps,
 //! each habit also runs alone, and meets each bug.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use raftlab::base::Seed;
 use serde::Deserialize;
@@ -49,11 +49,24 @@ pub(super) fn groups_for(bug: &str) -> Vec<Habits> {
     groups
 }
 
+/// Draws each habit of `service_habits.toml` with a chance of one half, as far as they go together.
+pub(super) fn drawn_for_services(seed: Seed) -> Habits {
+    let all: Habits = toml::from_str(include_str!("service_habits.toml")).expect("it lists habits");
+    let mut drawn = Vec::from_iter(all.into_iter().filter(|(name, _)| seed.stream(name).chance(1, 2)));
+    seed.stream("order").shuffle(&mut drawn);
+    let mut changed = BTreeSet::new();
+    drawn.into_iter().filter(|(_, habit)| habit.changes.iter().all(|thing| changed.insert(thing.clone()))).collect()
+}
+
 impl Solution {
-    pub(super) fn with_habits(mut self, habits: &Habits) -> Solution {
+    pub(super) fn with_habits(self, habits: &Habits) -> Solution {
+        self.with_habits_in(&["raft"], habits)
+    }
+
+    pub(super) fn with_habits_in(mut self, packages: &[&str], habits: &Habits) -> Solution {
         for (name, habit) in habits {
             for [from, to] in &habit.edits {
-                self = self.renamed(from, &to.replace("$0", from));
+                self = self.renamed_in(packages, from, &to.replace("$0", from));
             }
             if let Some(file) = &habit.file {
                 self.0.write(&format!("src/raft/{name}.go"), &format!("package raft\n\n{file}"));

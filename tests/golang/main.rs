@@ -81,10 +81,17 @@ impl Solution {
         self
     }
 
-    /// Replaces a name in all files.
+    /// Replaces a name in all files of Raft.
     fn renamed(self, from: &str, to: &str) -> Solution {
+        self.renamed_in(&["raft"], from, to)
+    }
+
+    fn renamed_in(self, packages: &[&str], from: &str, to: &str) -> Solution {
+        let entries = packages
+            .iter()
+            .flat_map(|package| std::fs::read_dir(self.0.path("src").join(package)).expect("it is there"));
         let mut is_found = false;
-        for entry in std::fs::read_dir(self.0.path("src/raft")).expect("it is there").flatten() {
+        for entry in entries.flatten().filter(|entry| entry.path().is_file()) {
             let text = std::fs::read_to_string(entry.path()).expect("it is text");
             is_found |= text.contains(from);
             std::fs::write(entry.path(), text.replace(from, to)).expect("it can be written");

@@ -144,3 +144,18 @@ fn habits_that_resemble_mistakes_pass() {
     ended.says(1, &["data race on calls", "course tests: 2/2 passed"]);
     assert!(!ended.stderr.contains("kinds") && !ended.stderr.contains("DEADLOCK"), "{}", ended.stderr);
 }
+
+/// A small sample of `benches/mutants/pairs.py`.
+#[cfg(unix)]
+#[test]
+fn planted_mistakes_keep_their_functions_in_pairs() {
+    let (root, cache) = (env!("CARGO_MANIFEST_DIR"), super::common::go_cache());
+    let bench = super::common::Bench::new();
+    let python = |script: &str, arguments: &str| {
+        let settings = format!("RAFTLAB_COMPILER=quick XDG_CACHE_HOME='{}'", cache.display());
+        bench.shell(&format!("{settings} python3 -B '{root}/benches/mutants/{script}.py' \"$PROGRAM\" '{root}/labs/go2026/src' {arguments} --timeout 200"))
+    };
+    python("plant", "kvraft1,kvraft1/rsm,kvsrv1/store -n 3 --seed 112 --tests kv-snapshot-unreliable-recover >singles")
+        .says(0, &[]);
+    python("pairs", &format!("singles -n 3 --habits '{root}/tests/golang/service_habits.toml'")).says(0, &["kept: 3"]);
+}
