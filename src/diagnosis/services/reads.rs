@@ -9,8 +9,6 @@ use crate::runner::internal::{Change, Diagnosis, Duty};
 use crate::sources::Line;
 use crate::trace::{Access, Usage, Work, Writer};
 
-const CHANGED_BY_CLERK: &str = "the clerk got the right value here, and returned another one";
-
 impl<'a> Explainer<'a> {
     /// Returns none if the read has passed the log, and has returned what its server had.
     pub(super) fn follow_read(&self, history: &KeyHistory<'a>, read: &'a Operation) -> Option<Diagnosis> {
@@ -30,16 +28,6 @@ impl<'a> Explainer<'a> {
         });
         let broken = broken.filter(|_| operations.knows_entries(&read.requests, returned))?;
         Some(self.broken_write(history, returned, read, broken))
-    }
-
-    /// Describes a call whose reply had the `expected` value, while its clerk returned one that the reply lacks.
-    pub(super) fn changed_by_clerk(&self, call: &Operation, returned: &str, expected: &str) -> Option<Diagnosis> {
-        let (request, Reply { message, .. }) = call.last_reply()?;
-        if !message.has_text(expected) || message.has_text(returned) {
-            return None;
-        }
-        let sentence = format!("{} returned {returned}, but its reply was {message}", named(call));
-        Some(Diagnosis::missed(Duty::ReturnValue, sentence).line(self.at_sender(request, CHANGED_BY_CLERK)))
     }
 
     /// Describes a read from a server that has never had the key, although another group has.
@@ -86,7 +74,9 @@ impl<'a> Explainer<'a> {
         let found = Diagnosis::missed(Duty::ReturnValue, sentence)
             .note(format!("its entry had index {}, and its reply was {message}", entry.index));
         if message.has_text(value) {
-            return Some(found.line(self.at_sender(request, CHANGED_BY_CLERK)));
+            return Some(
+                found.line(self.at_sender(request, "the clerk got the right value here, and returned another one")),
+            );
         }
         let handler = self.path_of(server, Work::Request(request.call.number));
         let sets_value = |access: &&Access| {

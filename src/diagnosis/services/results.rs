@@ -102,11 +102,6 @@ impl<'a> Explainer<'a> {
             return Some(self.different_replicas(&difference.filter(explains)?));
         }
         let operation = self.operation_of(finding, at);
-        if let [Fact::CallReturned { result, .. }, Fact::ResultExpected { expected }] = &finding.evidence[..]
-            && let Some(found) = operation.and_then(|call| self.changed_by_clerk(call, result, expected))
-        {
-            return Some(found);
-        }
         let history = operation.map(|operation| KeyHistory::new(record, &operation.key));
         let broken = history.as_ref().and_then(|history| history.first_break(at));
         let is_of_key = operation.is_some_and(|operation| !operation.key.is_empty());
