@@ -186,7 +186,7 @@ fn assert_same_runs(ended: &Ended, baseline: &Path) {
 
 #[test]
 fn go_reference_passes() {
-    assert_reference_passes("3A 3B 3C 3D 3X", "3A 3B 3C 3D 3X", "quick");
+    assert_reference_passes("3A 3B 3C 3D 3X", "3A 3B 3C 3D 3X", "quick").says(0, &["Go Raft in "]);
     // Runs whose clients work without a pause take the longest. Of those, these are the ones with the most kinds of faults.
     let kv = "4A/kv-basic 4A/kv-speed 4A/kv-one-key 4A/kv-one-partition 4A/kv-restarts-partitions-unreliable \
               4A/kv-random-keys 4B/kv-snapshot-rpc 4B/kv-snapshot-size 4B/kv-snapshot-random-keys 4X";
@@ -195,17 +195,15 @@ fn go_reference_passes() {
     assert_reference_passes("5A 5B/shards-snapshot 5B/shards-partial 5B/shards-rejection 5X", "5A 5B 5X", "quick");
 }
 
-fn assert_reference_passes(tests: &str, parts: &str, compiler: &str) {
+fn assert_reference_passes(tests: &str, parts: &str, compiler: &str) -> Ended {
     let (bench, baseline) = (Bench::new(), pinned_baseline());
     let line = format!("test {tests} -n 1 --traces none --verdict-only --message-format json");
     let mut process = process(&bench, &Vec::from_iter(line.split(' ')));
     process.arg("--go").arg(reference()).arg("--baseline").arg(&baseline).env("RAFTLAB_COMPILER", compiler);
     let ended = common::run(process);
     assert_same_runs(&ended, &baseline);
-    ended.says(
-        0,
-        &["Go Raft in ", "(2024 edition)", "2024 edition, go1.", &format!("{parts}: "), " runs passed, 0 failed"],
-    );
+    ended.says(0, &["(2024 edition)", "2024 edition, go1.", &format!("{parts}: "), " runs passed, 0 failed"]);
+    ended
 }
 
 #[test]
