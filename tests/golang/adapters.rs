@@ -131,7 +131,7 @@ fn adapter_and_its_library_share_the_registered_types_of_gob() {
 fn tinykv_runs_without_an_adapter() {
     once(&tinykv(), "3A/re-election 3B/rejoin 3C/persist1 --strict").says(0, &["(TinyKV", "3 runs passed"]);
     let wrong = tinykv().with("raft/raft.go", "&Progress{Next:", "&Progress{Match: r.RaftLog.last().Index, Next:");
-    once(&wrong, "3X/replaced-tail").says(1, &["match truth", "&Progress{Match: r.RaftLog"]);
+    once(&wrong, "3B/rejoin").says(1, &["match truth", "&Progress{Match: r.RaftLog"]);
     let wrong = tinykv().with("raft/rawnode.go", "Term: saved.Term, Vote: saved.Vote, ", "");
     // Like a solution of project 2A, this one also reads its members only from `Config.peers`.
     let wrong = wrong.with("raft/rawnode.go", "members.Nodes", "members.Nodes[:0]");

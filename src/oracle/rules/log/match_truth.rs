@@ -9,7 +9,8 @@
 //! - Followers in a later term. Another leader may have truncated their logs already.
 //! - A match index that falls, and a next index at or below it. Both only cost time.
 //! - A match index within what the group has committed. No commit depends on it. If a follower then never gets these
-//!   entries, the rules about progress report that.
+//!   entries, the rules about progress report that. For a library, this only holds within the leader's snapshot. Those that
+//!   follow etcd never send an entry below the match index again, and their heartbeats let a follower commit up to it.
 
 use crate::base::{Index, Instant, ServerId};
 use crate::fact::internal::Fact;
@@ -39,7 +40,8 @@ impl MatchTruth {
         if next_index > last_index + 1 {
             return Some(Fact::LeaderLogEnds { index: last_index });
         }
-        if match_index <= self.committed.max(leader.now.base_index) {
+        let harmless = if world.profile.has_course_interface { self.committed } else { 0 };
+        if match_index <= harmless.max(leader.now.base_index) {
             return None;
         }
         let seen = world.seen(follower).filter(|seen| seen.now.current_term <= leader.now.current_term)?;
