@@ -35,7 +35,7 @@ def has_effect(pair: Record, without: Record, rules: set[str]) -> bool:
     """Returns whether the first mistake still breaks one of its `rules`, where its partner alone does not."""
 
     def is_same(one: Record, other: Record) -> bool:
-        return one["rule"] == other["rule"] and abs((one["at_us"] or 0) - (other["at_us"] or 0)) <= SAME_TIME_US
+        return bool(one["rule"] == other["rule"] and abs((one["at_us"] or 0) - (other["at_us"] or 0)) <= SAME_TIME_US)
 
     own = [finding for finding in pair["findings"] if finding["rule"] in rules]
     return any(not any(is_same(finding, other) for other in without.get("findings", [])) for finding in own)
