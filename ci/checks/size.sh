@@ -10,9 +10,10 @@ cd "$(dirname "$0")/../.."
 # In KB, by feature, for Rust 1.95 on x86-64. Each is up to 5 % above the size at its last change.
 budgets=(default:11100 grade:17500)
 
-# Prints the KB of machine code in the library with a feature. An incremental build has other code.
+# Prints the KB of machine code in the library with a feature. A build with other settings than CI's has other code.
 kilobytes() {
     local library
+    local -x RUSTC_WORKSPACE_WRAPPER=$PWD/ci/checks/rustc-wrapper.sh
     library=$(CARGO_INCREMENTAL=0 cargo test --locked --quiet --no-run --test suite --features "$1" --message-format json |
         jq -ers '.[].filenames[]? | select(test("/libraftlab[^/]*[.]rlib$"))') || return
     size -A "$library" | awk '$1 ~ /^\.text/ { sum += $2 } END { print int(sum / 1000); exit sum == 0 }'
