@@ -145,13 +145,13 @@ fn another_style_hides_no_mistake() {
 
 #[test]
 fn drawn_services_get_no_error() {
-    assert_services_pass(&std::env::var("DESIGNS").unwrap_or_else(|_| "0..3".to_owned()));
+    assert_services_pass(&std::env::var("DESIGNS").unwrap_or_else(|_| "0..4".to_owned()));
 }
 
 #[test]
 #[ignore = "sweep"]
 fn sweep_more_services() {
-    assert_services_pass("3..60");
+    assert_services_pass("4..60");
 }
 
 fn assert_services_pass(seeds: &str) {
