@@ -52,6 +52,6 @@ impl table::Fact {
     pub(crate) fn is_note(&self) -> bool {
         self.is_of_slow_machine()
             || matches!(self, Self::Unconfirmed { .. } | Self::EvenCluster { .. } | Self::DrawnOptions { .. })
-            || matches!(self, Self::MostlyComputed { .. } | Self::TwoReadings { .. })
+            || matches!(self, Self::MostlyComputed { .. } | Self::TwoReadings { .. } | Self::AlreadyCommitted { .. })
     }
 }

@@ -867,6 +867,8 @@ facts! {
     Unconfirmed { variables: Vec<String> }
         => "this is only a warning: raftlab could not confirm that it reads {} from the right field; see `raftlab doctor`",
             variables.join(" and ");
+    AlreadyCommitted { index: Index }
+        => "this is only a warning: entry {index} was already committed, so nothing can be lost this time";
     TimerRestarted { at: Instant, server: Incarnation }
         => "at {at} {server} restarted its election timer";
     TimerKeptRunning {}

@@ -10,6 +10,13 @@ use crate::base::{Instant, OrderBy as _};
 use crate::fact::internal::{Claim, Fact};
 use crate::trace::internal::{Event, RpcKind, Variables};
 
+impl Violation {
+    /// Such a violation is a warning. Its rule goes on, so that it hides no later error.
+    pub(super) fn is_harmless(&self) -> bool {
+        self.evidence.iter().any(|fact| matches!(fact, Fact::AlreadyCommitted { .. }))
+    }
+}
+
 /// The first violation of every broken rule, and the severity of the rule.
 #[derive(Debug)]
 pub(super) struct Findings {
@@ -36,11 +43,13 @@ impl Findings {
     /// Returns all violations, the most serious first. Equally serious ones are in the order of time.
     pub(super) fn sorted(&self) -> Vec<Violation> {
         let mut all = self.reported.clone();
+        let has_error = |rule| self.reported.iter().any(|(_, other)| other.rule == rule && !other.is_harmless());
+        all.retain(|(_, violation)| !violation.is_harmless() || !has_error(violation.rule));
         all.order_by_key(|(severity, violation)| (*severity, violation.at));
         all.into_iter().map(|(_, violation)| violation).collect()
     }
 
-    /// Number of broken rules.
+    /// Number of violations. A rule can have a harmless one, and then another.
     pub(super) fn count(&self) -> usize {
         self.reported.len()
     }
@@ -88,6 +97,7 @@ fn note_unconfirmed(violation: &mut Violation, reads: Variables, world: &World) 
 pub(super) struct Watched<O> {
     pub(super) oracle: O,
     is_on: bool,
+    has_warned: bool,
     /// The variables that its rule needs.
     reads: Variables,
     /// None if its rule was not chosen.
@@ -98,7 +108,13 @@ impl<O: Oracle + Default> Watched<O> {
     /// Creates the oracle. It only checks events if one of its rules was chosen.
     pub(super) fn new(is_chosen: impl Fn(&Rule) -> bool) -> Watched<O> {
         let is_on = O::RULES.iter().any(is_chosen);
-        Watched { oracle: O::default(), is_on, reads: O::RULES[0].properties().reads, judged: is_on.then_some(0) }
+        Watched {
+            oracle: O::default(),
+            is_on,
+            has_warned: false,
+            reads: O::RULES[0].properties().reads,
+            judged: is_on.then_some(0),
+        }
     }
 }
 
@@ -172,7 +188,10 @@ impl<O: Oracle> Watched<O> {
         if !self.is_on || Self::is_blind(world) {
             return;
         }
-        self.is_on = false;
+        self.is_on = violation.is_harmless();
+        if violation.is_harmless() && std::mem::replace(&mut self.has_warned, true) {
+            return;
+        }
         self.judged = self.judged.max(Some(1));
         let rule = O::RULES.iter().find(|rule| rule.name == violation.rule);
         let rule = rule.expect("oracles only report violations of their own rules");
@@ -180,5 +199,30 @@ impl<O: Oracle> Watched<O> {
             note_unconfirmed(&mut violation, self.reads, world);
         }
         findings.add(rule, violation);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::oracle::rules::log::match_truth::{MatchTruth, RULE};
+
+    #[test]
+    fn warning_hides_no_later_error_of_its_rule() {
+        let mut findings = Findings::new(Stage::default(), RuleSet::NONE);
+        let mut rule = Watched::<MatchTruth>::new(|_| true);
+        let mut kept_after = |millis, is_harmless: bool| {
+            let evidence = Vec::from_iter(is_harmless.then_some(Fact::AlreadyCommitted { index: 1 }));
+            let violation = Violation { rule: RULE, at: Instant::from_millis(millis), servers: vec![], evidence };
+            rule.keep(&mut findings, &World::default(), violation);
+            (
+                Vec::from_iter(findings.sorted().iter().map(|kept| kept.at.as_micros() / 1_000)),
+                findings.has(Severity::Safety),
+            )
+        };
+        assert_eq!(kept_after(1, true), (vec![1], false));
+        assert_eq!(kept_after(2, true), (vec![1], false));
+        assert_eq!(kept_after(3, false), (vec![3], true));
+        assert_eq!(kept_after(4, false), (vec![3], true));
     }
 }

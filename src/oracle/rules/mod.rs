@@ -324,10 +324,11 @@ impl Rule {
         if stage < self.properties().first_part { Severity::Advice } else { self.severity }
     }
 
-    /// Like [`Rule::severity_in`], but what only an unconfirmed reading shows is a warning.
+    /// Like [`Rule::severity_in`], but what only an unconfirmed reading shows is a warning. So is a wrong index within committed entries.
     pub(crate) fn severity_with(&self, evidence: &[Fact], stage: Stage) -> Severity {
-        let is_unconfirmed = evidence.iter().any(|fact| matches!(fact, Fact::Unconfirmed { .. }));
-        if is_unconfirmed { Severity::Advice } else { self.severity_in(stage) }
+        let is_warning =
+            evidence.iter().any(|fact| matches!(fact, Fact::Unconfirmed { .. } | Fact::AlreadyCommitted { .. }));
+        if is_warning { Severity::Advice } else { self.severity_in(stage) }
     }
 
     /// Returns the rank of a violation in a test of this part.

@@ -90,7 +90,7 @@ pub(super) struct Referee {
 pub(super) struct Notes {
     /// Set when the cluster is created.
     scene: OnceCell<(Weak<Cluster>, Weak<Trace>)>,
-    taken: RefCell<Vec<(&'static str, Circumstances)>>,
+    taken: RefCell<Vec<(&'static str, Instant, Circumstances)>>,
     stage: Stage,
 }
 
@@ -151,9 +151,9 @@ impl Notes {
     fn take(&self, violations: &[Violation]) {
         let Some((cluster, trace)) = self.scene.get() else { return };
         let (Some(cluster), Some(trace)) = (cluster.upgrade(), trace.upgrade()) else { return };
-        for Violation { rule, servers, evidence, .. } in violations {
-            if self.of(rule).is_none() {
-                self.taken.borrow_mut().push((rule, cluster.circumstances(servers)));
+        for Violation { rule, at, servers, evidence } in violations {
+            if self.of(rule, *at).is_none() {
+                self.taken.borrow_mut().push((rule, *at, cluster.circumstances(servers)));
                 let severity =
                     rule_named(rule).map_or(Severity::Safety, |rule| rule.severity_with(evidence, self.stage)).name();
                 trace.annotate(&Event::RuleBroken { severity, text: &cluster.describe(rule, evidence) });
@@ -161,12 +161,16 @@ impl Notes {
         }
     }
 
-    fn of(&self, rule: &str) -> Option<Circumstances> {
-        self.taken.borrow().iter().find(|(noted, _)| *noted == rule).map(|(_, circumstances)| circumstances.clone())
+    fn of(&self, rule: &str, at: Instant) -> Option<Circumstances> {
+        self.taken
+            .borrow()
+            .iter()
+            .find(|(noted, when, _)| (*noted, *when) == (rule, at))
+            .map(|(.., circumstances)| circumstances.clone())
     }
 
     /// Converts a violation into a finding. Adds the circumstances if they were noted.
     pub(in crate::runner) fn finding(&self, violation: &Violation) -> Finding {
-        Finding { circumstances: self.of(violation.rule), ..violation.into() }
+        Finding { circumstances: self.of(violation.rule, violation.at), ..violation.into() }
     }
 }

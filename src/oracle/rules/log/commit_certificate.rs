@@ -6,8 +6,10 @@
 //!
 //! What a correct Raft may do: it may commit an entry of an earlier term once every server has it. Then every later
 //! leader has it, too (§5.4.2). It may also count its commit index up, through entries of earlier terms, to an entry of
-//! its own term that a majority has, or to one that the group has already committed. After a change of the
+//! its own term that a majority has, or to one that another server has committed. After a change of the
 //! members, it may still count the earlier ones for the entries that it had by then.
+//!
+//! If only restarts have hidden that the entry is committed, the violation is a warning.
 
 use crate::base::{Incarnation, Index, Instant, Membership, PerServer, Quorum, ServerId, Term};
 use crate::fact::internal::Fact;
@@ -23,8 +25,6 @@ pub(in crate::oracle) struct CommitCertificate {
     members: PerServer<Option<Membership>>,
     /// The members before each server's last change, and the end of its log at that time.
     earlier: PerServer<Option<(Membership, Index)>>,
-    /// What the group had committed before this event. A restart does not lower it.
-    committed: Index,
 }
 
 impl CommitCertificate {
@@ -59,8 +59,7 @@ impl CommitCertificate {
         let Some(entry) = leader.log.term(index) else {
             return violation(Fact::OwnLogEnds { index: leader.log.last_index() });
         };
-        let is_committed = index <= self.committed && world.committed().term(index) == Some(entry);
-        if is_committed || index <= leader.now.base_index {
+        if index <= leader.now.base_index {
             return Ok(());
         }
         let holds = |seen: &Seen| seen.log.holds(index, entry);
@@ -103,9 +102,15 @@ impl Oracle for CommitCertificate {
                     && let Some(term) = world.committing_term(seen)
                 {
                     world.count_judged();
-                    self.judge(world, at, server, seen, term)?;
+                    let index = seen.now.commit_index;
+                    let committed = world.committed();
+                    let is_committed = index <= committed.last_index()
+                        && seen.log.term(index).is_some_and(|own| committed.term(index) == Some(own));
+                    if let Err(mut violation) = self.judge(world, at, server, seen, term) {
+                        violation.evidence.extend(is_committed.then_some(Fact::AlreadyCommitted { index }));
+                        return Err(violation);
+                    }
                 }
-                self.committed = world.committed().last_index();
             }
             _ => {}
         }

@@ -8,11 +8,12 @@
 //!
 //! - Followers in a later term. Another leader may have truncated their logs already.
 //! - A match index that falls, and a next index at or below it. Both only cost time.
-//! - A match index within what the group has committed. No commit depends on it. If a follower then never gets these
-//!   entries, the rules about progress report that. For a library, this only holds within the leader's snapshot. Those that
-//!   follow etcd never send an entry below the match index again, and their heartbeats let a follower commit up to it.
+//! - A match index within the leader's snapshot. If a follower then never gets it, the rules about progress report that.
+//!
+//! A wrong match index within other committed entries is a warning, because no commit depends on it. In a library, it is an error. Those that
+//! follow etcd never send an entry below the match index again, and their heartbeats let a follower commit up to it.
 
-use crate::base::{Index, Instant, ServerId};
+use crate::base::{Instant, ServerId};
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Seen, World};
@@ -22,10 +23,7 @@ pub(in crate::oracle) const RULE: &str = "match truth";
 
 /// Checks what leaders assume about their followers.
 #[derive(Debug, Default)]
-pub(in crate::oracle) struct MatchTruth {
-    /// What the group had committed before this event. A wrong match index can cause a commit in the same step.
-    committed: Index,
-}
+pub(in crate::oracle) struct MatchTruth;
 
 impl MatchTruth {
     /// Returns the fact that contradicts what a leader believes about a follower, if there is one.
@@ -40,8 +38,7 @@ impl MatchTruth {
         if next_index > last_index + 1 {
             return Some(Fact::LeaderLogEnds { index: last_index });
         }
-        let harmless = if world.profile.has_course_interface { self.committed } else { 0 };
-        if match_index <= harmless.max(leader.now.base_index) {
+        if match_index <= leader.now.base_index {
             return None;
         }
         let seen = world.seen(follower).filter(|seen| seen.now.current_term <= leader.now.current_term)?;
@@ -74,6 +71,7 @@ impl Oracle for MatchTruth {
         let Event::Inspected { server, progress, .. } = *event else { return Ok(()) };
         let Some(leader) = world.life(server).filter(|seen| seen.now.role == Role::Leader) else { return Ok(()) };
         let term = leader.now.current_term;
+        let mut warning = Ok(());
         for (number, now) in progress.iter().enumerate() {
             let follower = ServerId::new(number);
             let before = leader.progress_before.get(number);
@@ -87,11 +85,17 @@ impl Oracle for MatchTruth {
                 let Progress { next_index, match_index } = *now;
                 let belief = Fact::LeaderBelieves { at, leader: server, term, match_index, next_index, follower };
                 let servers = vec![server.server, follower];
-                return Err(Violation { rule: RULE, at, servers, evidence: vec![belief, truth] });
+                let is_beyond_log = matches!(truth, Fact::LeaderLogEnds { .. });
+                let mut violation = Violation { rule: RULE, at, servers, evidence: vec![belief, truth] };
+                if is_beyond_log || match_index > world.committed().last_index() || !world.profile.has_course_interface
+                {
+                    return Err(violation);
+                }
+                violation.evidence.push(Fact::AlreadyCommitted { index: match_index });
+                warning = warning.and(Err(violation));
             }
         }
-        self.committed = world.committed().last_index();
-        Ok(())
+        warning
     }
 }
 
@@ -118,6 +122,16 @@ mod tests {
         for belief in [(3, 2), (2, 1), (4, 2), (1, 0)] {
             replicated().shows(0, believes(belief)).legal();
         }
+    }
+
+    #[test]
+    fn wrong_index_within_committed_entries_is_a_warning() {
+        let believes = |of_s2| leader(1).log(&[1, 1, 1]).commit(2).progress(&[(0, 0), (3, 2), of_s2]);
+        let after_commit =
+            |of_s2| replicated().shows(0, believes((1, 0))).at(402).shows(0, believes(of_s2)).violation();
+        assert!(after_commit((3, 2)).is_harmless());
+        assert!(!after_commit((4, 3)).is_harmless());
+        assert!(!replicated().shows(0, believes((3, 2))).violation().is_harmless(), "it may have caused the commit");
     }
 
     #[test]
