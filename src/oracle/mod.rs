@@ -72,7 +72,6 @@ pub(crate) use rules::go::replicas::REPLICA_STATE;
 pub use rules::liveness::catch_up::CATCH_UP_BOUND;
 pub use rules::liveness::reelection::ELECTION_BOUND;
 pub(crate) use rules::liveness::reelection::RULE as REELECTION;
-pub(crate) use rules::log::apply_order::RULE as APPLY_ORDER;
 pub(crate) use rules::services::linearizable::{EXACTLY_ONCE, VERSION as VERSION_ORDER};
 pub use rules::services::size_limit::LIMIT_FACTOR;
 pub(crate) use rules::traffic::heartbeats::RULE as HEARTBEAT_RATE;

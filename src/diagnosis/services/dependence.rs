@@ -5,7 +5,6 @@ use super::interfaces::Passage;
 use super::operations::{Misdelivery, Operation};
 use crate::base::Instant;
 use crate::cluster::LabKind;
-use crate::fact::Value;
 use crate::fact::internal::Fact;
 use crate::runner::internal::{Damage, Datum, Diagnosis, Duty, Finding};
 use crate::trace::Assignment;
@@ -61,13 +60,13 @@ impl ServiceRecord {
         // A wrong result can come from any call with its key. A call that hangs has not got as far as the value.
         let mut keys = Vec::new();
         if finding.is_result_of_service() {
-            keys.extend(finding.evidence.iter().filter_map(|fact| fact.value("key")));
-            keys.extend(self.operations.all.iter().filter(|one| is_cited(one)).map(|one| Value::Text(one.key.clone())));
+            keys = finding.keys();
+            keys.extend(self.operations.all.iter().filter(|one| is_cited(one)).map(|one| Datum::key(&one.key)));
         }
         let mut data = Vec::new();
         for operation in self.operations.all.iter().filter(|operation| Some(operation.called) <= finding.at) {
             let [call, key] = operation.data();
-            let has_key = keys.contains(&Value::Text(operation.key.clone()));
+            let has_key = keys.contains(&key);
             let own = [is_cited(operation).then_some(call), has_key.then_some(key)];
             if own == [None; 2] {
                 continue;

@@ -236,6 +236,19 @@ mod tests {
     }
 
     #[test]
+    fn calls_that_wait_at_one_line_are_one_problem() {
+        let (client, called) = (crate::base::ClientId::new(0), Default::default());
+        let open = Fact::CallNotReturned { client, operation: "Get".to_owned(), key: "k".to_owned(), called };
+        let [slow, stuck] = ["time limit", "open call"].map(|rule| Finding::new(rule, vec![open.clone()]));
+        let wait = |line| Diagnosis { step: None, ..step(Duty::Save, Certainty::Observed, "Get", line) };
+        let shares = |other, line| ProblemId::with(&slow, &wait(5)).shares_wait(ProblemId::with(other, &wait(line)));
+        let without_call = Finding::new("count", vec![]);
+        assert!(shares(&stuck, 5));
+        assert!(!shares(&stuck, 6));
+        assert!(!shares(&without_call, 5));
+    }
+
+    #[test]
     fn panics_in_two_functions_are_two_problems() {
         assert!(are_one(&panic("a.go:1", Some("restore")), &panic("a.go:7", Some("restore"))));
         assert!(!are_one(&panic("a.go:1", Some("restore")), &panic("a.go:1", Some("Snapshot"))));

@@ -2,6 +2,7 @@
 
 use super::outcome::Finding;
 use crate::base::{ClientId, Incarnation, Index, Instant, ServerId, Term};
+use crate::fact::Value;
 use crate::fact::internal::{Claim, Fact};
 use crate::trace::Digest;
 use crate::trace::Variable::{self, Applied, Base, Commit, Log, Match, Next, Role, Vote};
@@ -95,6 +96,15 @@ impl Finding {
     pub(crate) fn group(&self, size: usize) -> Vec<ServerId> {
         let first = self.servers.first().map_or(0, |server| server.number() / size.max(1) * size);
         (first..first + size).map(ServerId::new).collect()
+    }
+
+    /// Returns the keys that the evidence names.
+    pub(crate) fn keys(&self) -> Vec<Datum> {
+        let key_of = |fact: &Fact| match fact.value("key")? {
+            Value::Text(key) => Some(Datum::key(&key)),
+            _ => None,
+        };
+        self.evidence.iter().filter_map(key_of).collect()
     }
 
     /// Returns the data that the evidence shows to be wrong, the most telling first.

@@ -12,7 +12,7 @@ use crate::cluster::Check;
 use crate::fact::internal::Fact;
 use crate::lab::TestInfo;
 use crate::oracle::Subject::{Applying, Persistence, Progress, Service, Sizes, Traffic};
-use crate::oracle::{APPLY_ORDER, Rank, properties};
+use crate::oracle::{Rank, properties};
 
 /// The longest time for which a check waits for a leader or a command, and the same for the check `wait`.
 const LONGEST_CHECK: Duration = Duration::from_secs(12);
@@ -24,8 +24,8 @@ pub(in crate::runner) fn parent(findings: &[&Finding], place: usize, test: &Test
     let can_explain = |cause: &Finding| {
         // Too many messages only explain too many messages.
         let is_only_traffic = cause.is_about(Traffic) && !effect.is_about(Traffic);
-        // A service can skip such a message. Only a replay shows whether it has reached a result.
-        let needs_replay = cause.rule == APPLY_ORDER && misleads_service(cause, effect) && !effect.is_panic();
+        // A service can skip such a message, and a call can go to another group. Only a replay shows whether it has reached a result.
+        let needs_replay = misleads_service(cause, effect) && !effect.is_panic();
         !is_only_traffic && !needs_replay
     };
     predecessor(findings, place, test, can_explain)
@@ -85,7 +85,7 @@ fn misleads_service(cause: &Finding, effect: &Finding) -> bool {
     cause.is_about(Applying) && (effect.is_about(Service) || is_of_call || has_panicked)
 }
 
-/// Returns whether both findings measure the same thing: all messages, the saved bytes, one wait, or the replies to clients.
+/// Returns whether both findings measure the same thing: all messages, the saved bytes, one wait, or the replies about one key.
 fn restates(rule: &Finding, other: &Finding) -> bool {
     let are_about = |subject| rule.is_about(subject) && other.is_about(subject);
     let longest = if other.rule == Check::Wait.name() { LONGEST_WAIT } else { LONGEST_CHECK };
@@ -95,7 +95,14 @@ fn restates(rule: &Finding, other: &Finding) -> bool {
     are_about(Traffic)
         || are_about(Sizes)
         || (are_about(Progress) && is_one_wait && still_holds && !has_own_cause)
-        || (rule.is_about(Service) && other.is_result_of_service())
+        || (rule.is_about(Service) && other.is_result_of_service() && share_key(rule, other))
+}
+
+/// A result without a key, such as a count or a configuration, depends on the whole state of its service.
+fn share_key(cause: &Finding, effect: &Finding) -> bool {
+    let [spoiled, used] = [cause, effect].map(Finding::keys);
+    let damage = Damage { data: &spoiled, since: cause.at.unwrap_or_default(), repaired: None };
+    spoiled.is_empty() || used.is_empty() || damage.reaches(&used, effect.at.unwrap_or_default()).is_some()
 }
 
 #[cfg(test)]
@@ -142,14 +149,19 @@ mod tests {
     }
 
     #[test]
-    fn wrong_delivery_explains_the_results_of_a_service() {
-        let follows = |cause, rule| are_linked(&Finding::new(cause, vec![]), Finding::new(rule, vec![]));
-        assert_eq!(
-            ["stale read", "count", "one"].map(|rule| follows("state machine safety", rule)),
-            [true, true, false]
-        );
-        assert!(!follows("apply order", "stale read"));
-        assert!(!follows("vote uniqueness", "stale read"));
+    fn only_a_replay_links_a_wrong_delivery_to_a_result() {
+        for cause in ["state machine safety", "apply order"] {
+            assert!(!are_linked(&Finding::new(cause, vec![]), Finding::new("stale read", vec![])), "{cause}");
+        }
+    }
+
+    #[test]
+    fn wrong_result_only_explains_others_of_its_key() {
+        let twice = Finding::new("exactly once", vec![Fact::TookEffectTwice { key: "a".to_owned() }]);
+        let stale = |key: &str| Finding::new("stale read", vec![Fact::StaleRead { key: key.to_owned() }]);
+        assert!(are_linked(&twice, stale("a")));
+        assert!(!are_linked(&twice, stale("b")));
+        assert!(are_linked(&twice, Finding::new("count", vec![])));
     }
 
     #[test]

@@ -16,7 +16,7 @@ use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::Event;
 
-pub(crate) const RULE: &str = "apply order";
+pub(in crate::oracle) const RULE: &str = "apply order";
 
 /// Checks that every life of a server applies the log in order.
 #[derive(Debug, Default)]
