@@ -55,6 +55,8 @@ pub use cluster::library;
 #[cfg(not(target_family = "wasm"))]
 mod compat;
 #[cfg(not(target_family = "wasm"))]
+mod debugger;
+#[cfg(not(target_family = "wasm"))]
 mod diagnosis;
 #[cfg(not(target_family = "wasm"))]
 #[cfg_attr(not(feature = "harness-docs"), doc(hidden))]

@@ -13,7 +13,7 @@ use std::sync::LazyLock;
 use sources::{Kind, Mention, Sources, module_of};
 
 /// The layer of every module. Modules in the same layer do not import from each other.
-const LAYERS: [(&str, u32); 27] = [
+const LAYERS: [(&str, u32); 28] = [
     ("base", 0),
     ("owned", 0),
     ("trace", 1),
@@ -26,6 +26,7 @@ const LAYERS: [(&str, u32); 27] = [
     ("guest", 5),
     ("oracle", 5),
     ("scenario", 6),
+    ("debugger", 7),
     ("lab", 7),
     ("sandbox", 7),
     ("sources", 7),

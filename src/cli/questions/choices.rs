@@ -1,7 +1,8 @@
 //! Errors for a wrong file, line, expression or field.
 
 use crate::base::{OrderBy as _, SourcePlace};
-use crate::golang::debugger::{FieldPath, Record, Refusal};
+use crate::debugger::{FieldPath, Record};
+use crate::golang::debugger::Refusal;
 use crate::sources::Listing;
 use crate::workflow::error::Failed;
 

@@ -8,7 +8,7 @@ use super::inquiry::{FOR_EVER, Inquiry, Spot, scope};
 use crate::base::{Instant, ServerId};
 use crate::cli::args::{CodeSubject, ReplayArgs};
 use crate::cli::single_run::SingleRun;
-use crate::golang::debugger::{Cause, Question, Record, Selection, Topic, Turn, Window};
+use crate::debugger::{Cause, Question, Record, Selection, Topic, Turn, Window};
 use crate::report::StepCode;
 use crate::report::debugger::Screen;
 use crate::runner::internal::{Diagnosis, Finding};

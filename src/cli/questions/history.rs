@@ -4,7 +4,8 @@ use super::choices;
 use super::inquiry::{Inquiry, scope};
 use crate::cli::args::ReplayArgs;
 use crate::cli::single_run::SingleRun;
-use crate::golang::debugger::{LineProbe, Question, Topic, Window};
+use crate::debugger::{Question, Topic, Window};
+use crate::golang::debugger::LineProbe;
 use crate::report::debugger::Screen;
 use crate::workflow::error::Failed;
 

@@ -4,19 +4,13 @@
 use std::collections::VecDeque;
 use std::ops::Range;
 
-use super::question::{FieldPath, Part};
-use super::record::{Change, Context, Lookup, Record};
-use super::sites::Event;
 use super::values::Probe;
-use crate::base::{SourcePlace, shortened};
-use crate::golang::inspect::{Limits, NoPart, Reader, Value, Variable};
+use crate::base::SourcePlace;
+use crate::debugger::{Change, Context, Event, FieldPath, Lookup, Part, Record, Value, brief, describe_change};
+use crate::golang::inspect::{Limits, NoPart, Reader, Variable};
 
 /// Of a larger field, only the beginning and the end are compared.
 const LIMITS: Limits = Limits { elements: 50_000, values: 500_000 };
-
-/// Maximum number of differences that a change names, and of the characters of a value.
-const DIFFERENCES: usize = 3;
-const WIDTH: usize = 60;
 
 pub(super) struct Fields {
     watched: Vec<Watched>,
@@ -83,7 +77,7 @@ impl Fields {
             let before = watched.read(memory, reader);
             if before != watched.value {
                 let (context, stack) = writer();
-                let text = describe(before.as_ref(), watched.value.as_ref());
+                let text = describe_change(before.as_ref(), watched.value.as_ref());
                 self.changes.push_back(Change { context, field: watched.lookup.field, text, stack });
             }
         }
@@ -146,73 +140,5 @@ impl Watched {
             };
         }
         Some(variable)
-    }
-}
-
-fn brief(value: Option<&Value>) -> String {
-    value.map_or_else(|| "(none)".to_owned(), |value| shortened(&value.to_string(), WIDTH).into_owned())
-}
-
-fn describe(before: Option<&Value>, after: Option<&Value>) -> String {
-    let mut differences = Vec::new();
-    compare("", before, after, &mut differences);
-    if differences.len() > DIFFERENCES {
-        differences.splice(DIFFERENCES.., ["…".to_owned()]);
-    }
-    differences.join(", ")
-}
-
-/// Adds the differences within the part at `path`.
-fn compare(path: &str, before: Option<&Value>, after: Option<&Value>, differences: &mut Vec<String>) {
-    if before == after || differences.len() > DIFFERENCES {
-        return;
-    }
-    let labelled = |text: String| format!("{path} {text}").trim_start_matches([' ', '.']).to_owned();
-    match (before, after) {
-        (Some(Value::Struct(old)), Some(Value::Struct(new)))
-            if old.iter().map(|field| &field.0).eq(new.iter().map(|field| &field.0)) =>
-        {
-            for ((name, old), (_, new)) in old.iter().zip(new) {
-                compare(&format!("{path}.{name}"), Some(old), Some(new), differences);
-            }
-        }
-        (Some(Value::List { length: had, elements: old, .. }), Some(Value::List { is_map, length, elements: new })) => {
-            if had != length && !is_map {
-                differences.push(labelled(format!("len {had} -> {length}")));
-            }
-            let removed = old.iter().filter(|(key, _)| *is_map && element(new, key).is_none());
-            let changed = new.iter().filter(|(key, value)| element(old, key) != Some(value));
-            // If a slice has another length, its first difference tells enough.
-            let most = if had != length && !is_map { 1 } else { DIFFERENCES + 1 };
-            for (key, _) in changed.chain(removed).take(most) {
-                compare(&format!("{path}[{key}]"), element(old, key), element(new, key), differences);
-            }
-        }
-        (None, _) if !path.is_empty() => differences.push(labelled(format!("= {}", brief(after)))),
-        _ => differences.push(labelled(format!("{} -> {}", brief(before), brief(after)))),
-    }
-}
-
-fn element<'a>(elements: &'a [(Value, Value)], key: &Value) -> Option<&'a Value> {
-    elements.binary_search_by(|(own, _)| own.order(key)).ok().map(|place| &elements[place].1)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn list(is_map: bool, elements: &[(i64, i64)]) -> Value {
-        let elements: Vec<_> =
-            elements.iter().map(|(key, value)| (Value::Number(*key), Value::Number(*value))).collect();
-        Value::List { is_map, length: elements.len(), elements }
-    }
-
-    #[test]
-    fn change_only_names_the_parts_that_differ() {
-        let change = |is_map, old, new| describe(Some(&list(is_map, old)), Some(&list(is_map, new)));
-        assert_eq!(change(false, &[(0, 5), (1, 3)], &[(0, 5), (1, 1)]), "[1] 3 -> 1");
-        assert_eq!(change(false, &[(0, 5), (1, 3)], &[(0, 5)]), "len 2 -> 1");
-        assert_eq!(change(false, &[(0, 5)], &[(0, 5), (1, 6), (2, 7)]), "len 1 -> 3, [1] = 6");
-        assert_eq!(change(true, &[(4, 1), (9, 2)], &[(7, 3), (9, 2)]), "[7] = 3, [4] 1 -> (none)");
     }
 }

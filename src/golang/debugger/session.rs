@@ -2,13 +2,12 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use super::question::Question;
-use super::record::Record;
 use super::sites::Probes;
 use super::tape::Tape;
 use super::watcher::Watcher;
-use crate::base::{Incarnation, OrderBy as _};
+use crate::base::Incarnation;
 use crate::cluster::LabKind;
+use crate::debugger::{Question, Record};
 use crate::golang::inspect::Reader;
 
 /// A value that outlives the instance that uses it.
@@ -79,9 +78,7 @@ impl Session {
         for watcher in self.0.open().watchers.drain(..) {
             watcher.open().finish(&mut record);
         }
-        record.turns.order_by_key(|turn| turn.context.at);
-        record.changes.order_by_key(|change| change.context.at);
-        record.visits.order_by_key(|visit| visit.context.at);
+        record.sort();
         record
     }
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::base::SourcePlace;
+use crate::debugger::{Event, Root};
 
 #[derive(Serialize)]
 #[serde(rename_all = "PascalCase")]
@@ -36,48 +37,12 @@ pub(super) struct Site {
     pub(super) values: Vec<Slot>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub(super) enum Event {
-    /// A function begins with its parameters, reaches its last brace, or has its results.
-    Enters,
-    Ends,
-    Leaves,
-    /// A statement begins: any, one that takes a lock or defers its release, or one that only prints.
-    Begins,
-    Locks,
-    Prints,
-    /// It has set variables.
-    Sets,
-    /// A condition begins, compares two values, evaluates another term, or has its result.
-    Tests,
-    Compares,
-    Term,
-    Decides,
-    /// The body of a loop begins.
-    Round,
-    /// The probe of a single line begins, has passed its condition, and ends.
-    Arrives,
-    Locals,
-    Departs,
-    /// An expression of the user has results, or panics.
-    Shows,
-    Panics,
-}
-
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 pub(super) struct Slot {
     pub(super) name: String,
     pub(super) root: String,
     pub(super) constants: BTreeMap<String, String>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "PascalCase")]
-pub(crate) struct Root {
-    pub(crate) name: String,
-    pub(crate) receivers: Vec<String>,
 }
 
 #[derive(Default, Deserialize)]

@@ -3,7 +3,8 @@
 use std::ops::Range;
 
 use super::sites::Site;
-use crate::golang::inspect::{Limits, Reader, Value, Variable};
+use crate::debugger::{Event, Value};
+use crate::golang::inspect::{Limits, Reader, Variable};
 
 /// Size of an `any`.
 const ANY: u32 = 16;
@@ -59,6 +60,18 @@ impl Probe<'_> {
             .map_or(Value::Nil, |variable| self.reader.read(self.arguments.memory, variable, limits));
         let text = (value != Value::Unread).then(|| value.to_string())?;
         Some(slot.and_then(|slot| slot.constants.get(&text)).cloned().unwrap_or(text))
+    }
+
+    /// Returns what the row of its statement shows.
+    pub(super) fn texts(&mut self) -> Vec<String> {
+        let Site { event, label, values, .. } = self.site;
+        match event {
+            Event::Leaves if values.is_empty() => vec![],
+            Event::Leaves | Event::Decides => vec![self.joined(", ", BRIEF)],
+            Event::Compares => vec![self.joined(&format!(" {label} "), BRIEF)],
+            Event::Term => vec![format!("{label} is {}", self.joined("", BRIEF))],
+            _ => self.named(BRIEF),
+        }
     }
 
     /// Returns all values, with a separator between them.

@@ -2,10 +2,8 @@
 
 use std::collections::VecDeque;
 
-use super::question::Question;
-use super::record::{Context, Record, Visit};
-use super::sites::Event;
 use super::values::{BRIEF, LONGER, Probe, WHOLE};
+use crate::debugger::{Context, Event, Question, Record, Visit};
 
 #[derive(Default)]
 pub(super) struct Visits {

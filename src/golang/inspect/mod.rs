@@ -48,7 +48,7 @@ pub(super) use message::{Facts, Messages, Place};
 pub(super) use panic::panic_message;
 pub(super) use rivals::{Doubt, Evidence, settle};
 pub(super) use state::{Layout, State, VoteBeforeCrash, Watched, Whereabouts};
-pub(super) use tree::{Limits, NoPart, Reader, Value, Variable};
+pub(super) use tree::{Limits, NoPart, Reader, Variable};
 pub(super) use walk::{Arguments, Objects, Position};
 
 use crate::trace::Variables;

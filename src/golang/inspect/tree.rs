@@ -1,6 +1,5 @@
 //! Reads a value of any type from a program's memory, so that a person can look at it.
 
-use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -8,6 +7,7 @@ use super::types::{Member, Shape, Type, Types};
 use super::value::{integer, pointer, unix_nanos};
 use super::walk::{Leaf, held_by, leaf_at};
 use crate::base::{Instant, OrderBy as _};
+use crate::debugger::Value;
 use crate::golang::memory::long;
 
 /// Maximum number of nested values.
@@ -18,26 +18,6 @@ const NUMBERS: usize = 12;
 
 /// Size of the part of a map that changes with each new key.
 const MAP_HEADER: u32 = 32;
-
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::golang) enum Value {
-    Number(i64),
-    /// Any other single value. The text can be shortened, but the hash is that of the whole.
-    Single {
-        text: String,
-        hash: u64,
-    },
-    Nil,
-    /// A function, something of a library, or what lies beyond the limits.
-    Unread,
-    Struct(Vec<(Arc<str>, Value)>),
-    /// Of a long one, `elements` only has the first and the last ones, each with its index or key.
-    List {
-        is_map: bool,
-        length: usize,
-        elements: Vec<(Value, Value)>,
-    },
-}
 
 /// How much of a value is read.
 #[derive(Clone, Copy)]
@@ -274,45 +254,5 @@ impl Row {
 impl Member {
     fn of(&self, owner: Variable) -> Variable {
         Variable { kind: self.kind, address: owner.address.saturating_add(self.offset) }
-    }
-}
-
-impl Value {
-    /// Orders keys, the numbers first.
-    pub(in crate::golang) fn order(&self, other: &Value) -> std::cmp::Ordering {
-        match (self, other) {
-            (Value::Number(one), Value::Number(other)) => one.cmp(other),
-            (Value::Number(_), _) => std::cmp::Ordering::Less,
-            (_, Value::Number(_)) => std::cmp::Ordering::Greater,
-            (Value::Single { text: one, .. }, Value::Single { text: other, .. }) => one.cmp(other),
-            _ => self.to_string().cmp(&other.to_string()),
-        }
-    }
-}
-
-/// This follows Go's `%+v`, but quotes texts and follows pointers.
-impl fmt::Display for Value {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Value::Number(number) => write!(f, "{number}"),
-            Value::Single { text, .. } => f.write_str(text),
-            Value::Nil => f.write_str("nil"),
-            Value::Unread => f.write_str("?"),
-            Value::Struct(fields) => {
-                let fields: Vec<String> = fields.iter().map(|(name, value)| format!("{name}:{value}")).collect();
-                write!(f, "{{{}}}", fields.join(" "))
-            }
-            Value::List { is_map, length, elements } => {
-                let text =
-                    |(key, value): &(Value, Value)| if *is_map { format!("{key}:{value}") } else { value.to_string() };
-                let mut texts: Vec<String> = elements.iter().map(text).collect();
-                let map = if *is_map { "map" } else { "" };
-                if elements.len() == *length {
-                    return write!(f, "{map}[{}]", texts.join(" "));
-                }
-                texts.insert(elements.len().div_ceil(4), "…".to_owned());
-                write!(f, "{map}[len {length}: {}]", texts.join(" "))
-            }
-        }
     }
 }

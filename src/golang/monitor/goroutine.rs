@@ -4,7 +4,7 @@ use super::Monitor;
 use super::stack::Stack;
 use super::symbols::LineId;
 use crate::base::Instant;
-use crate::golang::debugger::Pause;
+use crate::debugger::Pause;
 use crate::trace::{Awaited, Blocked};
 
 /// Goroutines are numbered from 1.
@@ -91,7 +91,9 @@ impl Monitor {
         }
         self.journal.iter_mut().for_each(|journal| journal.spawn(parent, self.last_id));
         if origin != 0 {
-            self.tell_watcher(|watcher| watcher.spawns(parent, self.last_id, self.symbols.line(origin).source.clone()));
+            self.tell_watcher(|watcher| {
+                watcher.goroutines.spawns(parent, self.last_id, self.symbols.line(origin).source.clone())
+            });
         }
         self.last_id
     }
@@ -115,7 +117,7 @@ impl Monitor {
         self.note_panic(stack);
         self.goroutines.remove(&stack.goroutine);
         self.record_in_journal(|journal, _| journal.exit(stack.goroutine));
-        self.tell_watcher(|watcher| watcher.exits(stack.goroutine));
+        self.tell_watcher(|watcher| watcher.goroutines.exits(stack.goroutine));
         if let Some(detector) = &mut self.detector {
             detector.clocks.exit(stack.goroutine);
         }

@@ -185,7 +185,7 @@ fn called(
     let (method, args) = (text(memory, name, name_length)?, slice(memory, args, args_length)?.to_vec());
     let mut mailbox = guest.open();
     let facts = mailbox.sends(memory, id, told);
-    mailbox.monitor.tell_watcher_of(memory, |watcher, goroutine| watcher.calls(goroutine, id, facts.term()));
+    mailbox.monitor.tell_watcher_of(memory, |watcher, goroutine| watcher.goroutines.calls(goroutine, id, facts.term()));
     mailbox.does(Deed::Called(frame::Call { id, to, method, args, facts }));
     Ok(())
 }
@@ -216,7 +216,7 @@ fn applied(mut call: Call<'_>, is_snapshot: u32, index: i64, term: i64, data: u3
     if let Some((journal, goroutine)) = mailbox.monitor.journal_of(memory) {
         journal.applies(goroutine, index);
     }
-    mailbox.monitor.tell_watcher_of(memory, |watcher, goroutine| watcher.takes(goroutine, index));
+    mailbox.monitor.tell_watcher_of(memory, |watcher, goroutine| watcher.goroutines.takes(goroutine, index));
     mailbox.does(Deed::Applied(match is_snapshot {
         0 => ApplyMsg::Command { index, command: Command::from(data) },
         _ => ApplyMsg::Snapshot { index, term, snapshot: Bytes::copy_from_slice(data) },

@@ -160,7 +160,7 @@ impl Mailbox {
         if self.wait.take().is_some() || self.clock.time == 0 {
             self.clock.wake(nanos(now));
             self.monitor.now = now;
-            self.monitor.tell_watcher(|watcher| watcher.begin_step(now));
+            self.monitor.tell_watcher(|watcher| watcher.goroutines.begin_step(now));
         }
         self.allowance = if self.was_overloaded { self.frames.len().max(1) } else { 1 };
     }

@@ -41,11 +41,9 @@ pub(super) fn send(
     let answer = sender.send_encoded(to, request);
     from.instance().guest.open().monitor.has_sent(*id, name, sender.client());
     if answer.is_sent() {
-        from.instance()
-            .guest
-            .open()
-            .monitor
-            .tell_watcher(|watcher| watcher.has_sent(*id, name, sender.last_number(), sender.number_in_run(to)));
+        from.instance().guest.open().monitor.tell_watcher(|watcher| {
+            watcher.goroutines.has_sent(*id, name, sender.last_number(), sender.number_in_run(to))
+        });
     }
     let (id, caller) = (*id, from.clone());
     from.instance().spawn(async move {

@@ -46,7 +46,9 @@ impl Mailbox {
             self.monitor.handles(memory, id);
         }
         let Some((facts, place)) = self.read(memory, message, is_reply, (!is_reply).then_some(id)) else { return };
-        self.monitor.tell_watcher_of(memory, |watcher, goroutine| watcher.hears(goroutine, id, is_reply, facts.term()));
+        self.monitor.tell_watcher_of(memory, |watcher, goroutine| {
+            watcher.goroutines.hears(goroutine, id, is_reply, facts.term())
+        });
         if place.is_of_raft() {
             self.questions.heard(facts.term());
         }

@@ -53,7 +53,7 @@ impl Reporter {
         let (found, stalls, ended) = {
             let monitor = &mut self.guest.open().monitor;
             monitor.stalls.end_step();
-            monitor.tell_watcher(|watcher| watcher.end_step(self.environment.now()));
+            monitor.tell_watcher(|watcher| watcher.goroutines.end_step(self.environment.now()));
             (monitor.findings(), std::mem::take(&mut monitor.stalls.begun), std::mem::take(&mut monitor.stalls.ended))
         };
         found.into_iter().for_each(|found| self.run.observe(self.observation(found)));

@@ -585,7 +585,11 @@ impl Server {
         if let Some(journal) = &mut self.instance.guest.open().monitor.journal {
             journal.waits.requested(id, responder.number());
         }
-        self.instance.guest.open().monitor.tell_watcher(|watcher| watcher.is_requested(id, method, responder.number()));
+        self.instance
+            .guest
+            .open()
+            .monitor
+            .tell_watcher(|watcher| watcher.goroutines.is_requested(id, method, responder.number()));
         self.requests.borrow_mut().insert(id, responder);
         let data = [Bytes::from_static(method.as_bytes()), request.args];
         self.instance.tell(Frame { numbers: [id, method.len() as u32, 0], data, ..Frame::new(Kind::Request) });

@@ -2,7 +2,7 @@
 
 use super::outline::{Entry, entries, groups};
 use super::{Screen, cause_text, time_and_server};
-use crate::golang::debugger::{Pause, Row, RowKind, Selection, Turn};
+use crate::debugger::{Pause, Row, RowKind, Selection, Turn};
 use crate::report::plain::line;
 use crate::report::units::count;
 

@@ -2,7 +2,7 @@
 
 use super::{Screen, occasion, time_and_server};
 use crate::base::{Instant, SourcePlace};
-use crate::golang::debugger::{Change, FieldPath, Record};
+use crate::debugger::{Change, FieldPath, Record};
 use crate::report::plain::line;
 use crate::report::units::count;
 

@@ -14,7 +14,7 @@ mod outline;
 
 use super::plain::plain;
 use crate::base::SourcePlace;
-use crate::golang::debugger::{Cause, Context};
+use crate::debugger::{Cause, Context};
 use crate::sources::Listing;
 
 /// The room for an answer.

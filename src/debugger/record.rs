@@ -1,6 +1,6 @@
 //! What a play with probes has shown. Its texts come from the solution.
 
-use crate::base::{Incarnation, Index, Instant, ServerId, SourcePlace, Term};
+use crate::base::{Incarnation, Index, Instant, OrderBy as _, ServerId, SourcePlace, Term};
 
 /// Each list is in the order of the run.
 #[derive(Default)]
@@ -13,6 +13,15 @@ pub(crate) struct Record {
     /// How often the line has run, whatever its condition.
     pub(crate) arrivals: u64,
     pub(crate) lookups: Vec<Lookup>,
+}
+
+impl Record {
+    /// Brings what several servers have added into the order of the run.
+    pub(crate) fn sort(&mut self) {
+        self.turns.order_by_key(|turn| turn.context.at);
+        self.changes.order_by_key(|change| change.context.at);
+        self.visits.order_by_key(|visit| visit.context.at);
+    }
 }
 
 /// A request, as the trace names it.

@@ -2,9 +2,8 @@
 
 use std::hash::{Hash as _, Hasher as _};
 
+use super::probe::{Event, Reached};
 use super::record::{Context, Pause, Row, RowKind, Turn};
-use super::sites::Event;
-use super::values::{BRIEF, Probe};
 use crate::base::{Instant, SourcePlace};
 
 /// Maximum number of rows in a turn, and in all turns of an instance.
@@ -110,19 +109,19 @@ impl Statements {
         }
     }
 
-    pub(super) fn add(&mut self, probe: &mut Probe<'_>) {
+    pub(super) fn add(&mut self, probe: &mut Reached<'_>) {
         let Some(Turn { rows, .. }) = self.turns.last_mut() else { return };
         if rows.last().is_some_and(|last| last.kind == RowKind::Cut) {
             return;
         }
         if rows.len() >= ROWS_OF_TURN {
-            rows.push(Row::new(RowKind::Cut, probe.site.place.clone(), 0));
+            rows.push(Row::new(RowKind::Cut, probe.place.clone(), 0));
             return;
         }
         let known = rows.len();
         Writer { rows, frames: &mut self.frames }.add(probe);
         for row in rows.iter_mut().skip(known) {
-            row.has_lock = probe.arguments.has_lock;
+            row.has_lock = probe.has_lock;
         }
     }
 }
@@ -135,48 +134,48 @@ struct Writer<'a> {
 
 impl Writer<'_> {
     /// Returns none for a probe outside of any function, which only a hostile program has.
-    fn add(&mut self, probe: &mut Probe<'_>) -> Option<()> {
-        let site = probe.site;
-        if probe.arguments.is_panicking && !self.rows.iter().any(|row| row.panics) {
+    fn add(&mut self, probe: &mut Reached<'_>) -> Option<()> {
+        if probe.is_panicking && !self.rows.iter().any(|row| row.panics) {
             self.current()?.panics = true;
         }
-        match site.event {
+        match probe.event {
             Event::Enters => {
                 self.frames.push(Frame::default());
-                self.begin(RowKind::Function, &site.place)?.values = probe.named(BRIEF);
+                self.begin(RowKind::Function, probe.place)?.values = (probe.texts)();
             }
             Event::Leaves => {
                 self.current();
                 self.frames.pop();
-                if !site.values.is_empty() && !probe.arguments.is_panicking {
+                if !probe.is_panicking
+                    && let Some(result) = (probe.texts)().pop()
+                {
                     let results = &mut self.current().filter(|row| row.results.len() < RESULTS)?.results;
-                    results.push((site.place.clone(), probe.joined(", ", BRIEF)));
+                    results.push((probe.place.clone(), result));
                 }
             }
-            Event::Begins => self.begin(RowKind::Statement, &site.place)?.values = probe.named(BRIEF),
-            Event::Locks => _ = self.begin(RowKind::Locks, &site.place),
-            Event::Prints => _ = self.begin(RowKind::Prints, &site.place),
-            Event::Ends => _ = self.begin(RowKind::End, &site.place),
+            Event::Begins => self.begin(RowKind::Statement, probe.place)?.values = (probe.texts)(),
+            Event::Locks => _ = self.begin(RowKind::Locks, probe.place),
+            Event::Prints => _ = self.begin(RowKind::Prints, probe.place),
+            Event::Ends => _ = self.begin(RowKind::End, probe.place),
             Event::Sets => {
                 let row = self.current()?;
-                row.values.extend(probe.named(BRIEF));
-                row.sets_field |= site.values.iter().any(|slot| slot.name.contains(['.', '[']));
+                row.values.extend((probe.texts)());
+                row.sets_field |= probe.sets_field;
             }
             Event::Tests => {
-                if !self.is_at(&site.place) || self.current()?.decision.is_some() {
-                    self.begin(RowKind::Statement, &site.place);
+                if !self.is_at(probe.place) || self.current()?.decision.is_some() {
+                    self.begin(RowKind::Statement, probe.place);
                 }
-                self.current()?.values.extend(probe.named(BRIEF));
+                self.current()?.values.extend((probe.texts)());
             }
-            Event::Compares => self.current()?.terms.push(probe.joined(&format!(" {} ", site.label), BRIEF)),
-            Event::Term => self.current()?.terms.push(format!("{} is {}", site.label, probe.joined("", BRIEF))),
-            Event::Decides => self.current()?.decision = Some(probe.joined("", BRIEF) == "true"),
+            Event::Compares | Event::Term => self.current()?.terms.extend((probe.texts)()),
+            Event::Decides => self.current()?.decision = Some((probe.texts)() == ["true"]),
             Event::Round => {
-                if !self.is_at(&site.place) {
-                    self.begin(RowKind::Statement, &site.place);
+                if !self.is_at(probe.place) {
+                    self.begin(RowKind::Statement, probe.place);
                 }
-                self.current()?.values.extend(probe.named(BRIEF));
-                self.begin_round(probe.arguments.site);
+                self.current()?.values.extend((probe.texts)());
+                self.begin_round(probe.site);
             }
             Event::Arrives | Event::Locals | Event::Departs | Event::Shows | Event::Panics => {}
         }

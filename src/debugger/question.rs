@@ -2,8 +2,10 @@
 
 use std::ops::RangeInclusive;
 
+use regex::Regex;
+use serde::Deserialize;
+
 use crate::base::{Instant, ServerId};
-use crate::golang::find::source::pattern;
 
 pub(crate) struct Question {
     pub(crate) topic: Topic,
@@ -37,9 +39,17 @@ impl Window {
 
 impl Question {
     /// Returns how many of its last changes or visits an instance keeps.
-    pub(super) fn capacity(&self) -> usize {
+    pub(crate) fn capacity(&self) -> usize {
         if self.wants_all { 20_000 } else { 200 }
     }
+}
+
+/// A struct of a server in Go.
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+pub(crate) struct Root {
+    pub(crate) name: String,
+    pub(crate) receivers: Vec<String>,
 }
 
 /// A field, or a part of one.
@@ -48,24 +58,25 @@ pub(crate) struct FieldPath {
     /// As the user has typed it.
     pub(crate) text: String,
     /// The names of the structs that can have it.
-    pub(super) roots: Vec<String>,
-    pub(super) parts: Vec<Part>,
+    pub(crate) roots: Vec<String>,
+    pub(crate) parts: Vec<Part>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Part {
+pub(crate) enum Part {
     Field(String),
     Element(String),
 }
 
 impl FieldPath {
     /// Parses a text such as `rf.log[3].Term`. Its first name can be a receiver, a type, or a field of any root.
-    pub(crate) fn parse(text: &str, roots: &[&super::sites::Root]) -> Option<FieldPath> {
+    pub(crate) fn parse(text: &str, roots: &[&Root]) -> Option<FieldPath> {
         let dotted = format!(".{}", text.trim());
         let mut rest = dotted.as_str();
+        let part = Regex::new(r#"^(?:\.(\w+)|\[\s*("(?:[^"\\]|\\.)*"|[^\[\]"]+?)\s*\])"#).expect("it is valid");
         let mut parts = Vec::new();
         while !rest.is_empty() {
-            let found = pattern!(r#"^(?:\.(\w+)|\[\s*("(?:[^"\\]|\\.)*"|[^\[\]"]+?)\s*\])"#).captures(rest)?;
+            let found = part.captures(rest)?;
             parts.push(match found.get(1) {
                 Some(name) => Part::Field(name.as_str().to_owned()),
                 None => Part::Element(found[2].to_owned()),
@@ -88,7 +99,6 @@ impl FieldPath {
 
 #[cfg(test)]
 mod tests {
-    use super::super::sites::Root;
     use super::*;
 
     #[test]
