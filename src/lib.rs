@@ -87,6 +87,9 @@ pub mod oracle;
 #[cfg(not(target_family = "wasm"))]
 mod owned;
 #[cfg(not(target_family = "wasm"))]
+#[doc(hidden)]
+pub mod probes;
+#[cfg(not(target_family = "wasm"))]
 #[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod report;
 #[cfg(not(target_family = "wasm"))]

@@ -93,22 +93,21 @@ fn draw(single: &SingleRun, run: Run, recording: Recording, target: &Target) -> 
     single.subject.say_if_reference();
     let diagram =
         Diagram::of_recording(&result, explanation.as_ref(), &single.replay, recording, &single.listing, &diagnosis);
-    #[cfg(feature = "go")]
     let diagram = diagram.with_code(&code_near_failure(single, &result.run, &diagnosis));
     target.take(&diagram)
 }
 
 /// The page is useful without the code, so this never fails.
-#[cfg(feature = "go")]
 fn code_near_failure(
     single: &SingleRun,
     run: &Run,
     diagnosis: &crate::runner::Diagnosis,
 ) -> Vec<crate::report::StepCode> {
     // A run without events has not ended.
-    let finding = run.outcome.finding().filter(|_| single.subject.can_have_probes() && run.events > 0);
+    let has_probes = single.probed.is_some() || single.subject.can_have_probes();
+    let finding = run.outcome.finding().filter(|_| has_probes && run.events > 0);
     let Some(finding) = finding else { return vec![] };
-    super::questions::code::near_failure(single, finding, diagnosis).unwrap_or_else(|failed| {
+    super::questions::code_near_failure(single, run, finding, diagnosis).unwrap_or_else(|failed| {
         output::warning(&format!("the page does not show what the code did: {}", failed.message));
         vec![]
     })

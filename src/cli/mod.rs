@@ -44,7 +44,6 @@ mod list;
 mod manual;
 mod merge;
 mod new;
-#[cfg(feature = "go")]
 mod questions;
 mod replay;
 mod report;
@@ -156,7 +155,7 @@ fn dispatch(args: Args, arguments: &[OsString], own: Own<'_>, bugs: Option<Bugs>
         #[cfg(not(feature = "go"))]
         Command::Doctor(_) => Err(Failed::not_built_in("go")),
         Command::Watch(args) => watch::run(*args, arguments, own),
-        Command::Replay(mut args) => replay::run(&mut args, own, color),
+        Command::Replay(mut args) => replay::run(&mut args, arguments, own, color),
         Command::Shrink(mut args) => shrink::run(&mut args, own),
         Command::Show(args) => show::run(&args, color),
         Command::View(args) => diagram::run(args, own),

@@ -1,13 +1,13 @@
 //! `raftlab replay`: repeats one run, and writes its trace to stdout or a file.
 
 use std::cell::RefCell;
+use std::ffi::OsString;
 use std::fs::File;
 use std::io::{self, IsTerminal as _, Write as _};
 use std::rc::Rc;
 
 use super::args::{ColorChoice, ReplayArgs};
-#[cfg(feature = "go")]
-use super::questions::answer;
+use super::questions::{answer, serve_original};
 use super::single_run::SingleRun;
 use super::view;
 use crate::api::install_logger;
@@ -18,19 +18,29 @@ use crate::runner::internal::{Diagnosis, Excerpt, Explanation, Outcome, RunResul
 use crate::trace::internal::{Destination, Event, Scene, Sink, TextSink, WithStates};
 use crate::verdict::Verdict;
 use crate::workflow::campaign::locate::summary_of;
+use crate::workflow::campaign::probed_crate::take_order;
 use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::folders::outputs;
 use crate::workflow::output;
 
-pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Result<Exit, Failed> {
+pub(super) fn run(
+    args: &mut ReplayArgs,
+    arguments: &[OsString],
+    own: Own<'_>,
+    color: ColorChoice,
+) -> Result<Exit, Failed> {
     outputs::check(args.out.as_deref())?;
+    take_order()?;
     let single = SingleRun::find(args.test.as_deref(), &mut args.run, own, 1)?;
+    if let Some(ended) = serve_original(&single) {
+        return ended;
+    }
     // The fields of a service have a released form, which lists the whole run.
     let is_of_raft =
         |field: &String| single.test.lab() == LabKind::Raft || field.starts_with("rf.") || field.starts_with("Raft.");
     if args.question.is_asked() || args.field.iter().any(is_of_raft) {
-        return answer(args, &single);
+        return answer(args, arguments, &single);
     }
     let mut output = Output::open(args, color)?;
     // A note replaces the file. That must not happen to a link such as `/dev/stdout`.
@@ -130,11 +140,6 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
     }
     single.subject.say_if_reference();
     Ok(Exit::of(verdict.status))
-}
-
-#[cfg(not(feature = "go"))]
-fn answer(_: &ReplayArgs, single: &SingleRun) -> Result<Exit, Failed> {
-    Err(single.subject.without_probes())
 }
 
 /// Returns whether a person reads the trace, and has not chosen its lines.

@@ -22,6 +22,7 @@ use crate::sources::Listing;
 use crate::trace::internal::Sink;
 use crate::workflow::campaign::again::{self, is_alike};
 use crate::workflow::campaign::locate::{best_examples, lines_of, summary_of};
+use crate::workflow::campaign::probed_crate::ProbedCrate;
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::options::LabArgs;
@@ -38,12 +39,12 @@ pub(super) struct SingleRun {
     pub(super) patience: Duration,
     pub(super) subject: Arc<Subject>,
     pub(super) listing: Listing,
+    pub(super) probed: Option<ProbedCrate>,
     /// Creates the command that plays the run again.
     pub(super) replay: ReplayCommand,
     /// The problem that the user has asked for by its number, as its campaign has seen it.
     pub(super) problem: Option<Symptom>,
     /// Its diagnosis in that campaign, unless the code has changed since.
-    #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only the questions about Go use it"))]
     pub(super) diagnosis: Option<Diagnosis>,
     /// Whether that campaign has called it an error. A single run does not know the later parts.
     pub(super) is_error: bool,
@@ -96,6 +97,7 @@ impl SingleRun {
             seed,
             iteration,
             listing: subject.listing(),
+            probed: subject.probed_crate(&args.options()),
             patience: args.stuck_after,
             replay: ReplayCommand::of_this_program(&args.options()),
             test,
@@ -193,15 +195,24 @@ impl SingleRun {
         explain(&self.test, &self.config, self.seed, run, diagnosis.wrong_at(), self.patience, &AtomicBool::new(false))
     }
 
+    pub(super) fn diagnoser(&self) -> Diagnoser<'_> {
+        Diagnoser {
+            config: &self.config,
+            listing: &self.listing,
+            patience: self.patience,
+            pulse: None,
+            probed: self.probed.as_ref().map(|copy| copy as _),
+        }
+    }
+
     /// Searches the cause of a failure.
     pub(super) fn locate(&self, run: &Run) -> Diagnosis {
-        Diagnoser { config: &self.config, listing: &self.listing, patience: self.patience, pulse: None }
-            .failure(&self.test, self.seed, run)
+        self.diagnoser().failure(&self.test, self.seed, run)
     }
 
     /// Returns the summary of this one run, with the source lines of all its mistakes.
     pub(super) fn diagnose(&self, result: &RunResult) -> Summary {
-        let locator = Diagnoser { config: &self.config, listing: &self.listing, patience: self.patience, pulse: None };
+        let locator = self.diagnoser();
         let mut summary = summary_of(result);
         summary.locations =
             lines_of(locator, std::slice::from_ref(&self.test), &best_examples(&summary, usize::MAX), &|| false);

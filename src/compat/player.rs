@@ -161,7 +161,7 @@ impl Locator<'_> {
     /// Returns the locations of any finding of a run, the wrong statement first.
     pub fn finding(&self, test: &Arc<Test>, seed: Seed, run: &Run, finding: &Finding) -> Vec<Location> {
         let Locator { player, listing, patience, pulse } = *self;
-        let finder = Diagnoser { config: &player.into(), listing, patience, pulse };
+        let finder = Diagnoser { config: &player.into(), listing, patience, pulse, probed: None };
         finder.findings(test, seed, &run.own(), &[&finding.own()], &|| false).remove(0).locations
     }
 }

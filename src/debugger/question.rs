@@ -69,6 +69,10 @@ pub(crate) enum Part {
 }
 
 impl FieldPath {
+    pub(crate) fn last_field(&self) -> Option<&str> {
+        self.parts.iter().rev().find_map(|part| if let Part::Field(name) = part { Some(name.as_str()) } else { None })
+    }
+
     /// Parses a text such as `rf.log[3].Term`. Its first name can be a receiver, a type, or a field of any root.
     pub(crate) fn parse(text: &str, roots: &[&Root]) -> Option<FieldPath> {
         let dotted = format!(".{}", text.trim());

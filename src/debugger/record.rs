@@ -87,6 +87,8 @@ pub(crate) enum Pause {
     /// raftlab has taken the processor from it.
     Stall,
     Call,
+    /// It has sent a request, and goes on at once. A task in Rust can await the reply later.
+    Request,
     Send,
     Sleep,
     /// It waits for a channel, a condition variable or the like.

@@ -37,7 +37,7 @@ impl Context {
 impl Turn {
     /// Returns whether its goroutine has stopped in the middle of its work.
     fn is_interrupted(&self) -> bool {
-        matches!(self.pause, Some((Pause::Lock | Pause::Stall | Pause::Send, _)))
+        matches!(self.pause, Some((Pause::Lock | Pause::Stall | Pause::Send | Pause::Request, _)))
     }
 
     fn row_at(&self, reported: &Reported) -> Option<usize> {

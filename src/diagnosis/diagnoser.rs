@@ -20,7 +20,9 @@ use crate::fact::Terms;
 use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::oracle::Subject;
-use crate::runner::internal::{Datum, Diagnosis, Duty, Finding, Location, Outcome, Piece, Pulse, Run, RunConfig};
+use crate::runner::internal::{
+    Datum, Diagnosis, Duty, Finding, Location, Outcome, Piece, Pulse, Run, RunConfig, Search,
+};
 use crate::sources::Listing;
 
 /// Diagnoses the runs of one implementation.
@@ -34,6 +36,25 @@ pub(crate) struct Diagnoser<'a> {
     pub(crate) patience: Duration,
     /// Advances with every step of a play, if another thread watches it.
     pub(crate) pulse: Option<&'a Pulse>,
+    /// For a crate in Rust, its copy with probes.
+    pub(crate) probed: Option<&'a dyn ProbedCopy>,
+}
+
+/// The diagnoses of some findings, and the digest of their replay if they have had one.
+pub(crate) type Explained = (Vec<Diagnosis>, Option<u64>);
+
+/// Another program of the same solution, which shows its statements.
+pub(crate) trait ProbedCopy: Sync {
+    /// Calls [`Diagnoser::in_this_program`] there.
+    fn explain(
+        &self,
+        test: &Arc<Test>,
+        config: &RunConfig,
+        seed: Seed,
+        run: &Run,
+        findings: &[&Finding],
+        gives_up: &dyn Fn() -> bool,
+    ) -> std::io::Result<Explained>;
 }
 
 /// A replay does not show the steps of a killed server, so it would find the line of another one.
@@ -64,7 +85,7 @@ impl Diagnoser<'_> {
         self.findings(test, seed, run, &[own], &|| false).remove(0)
     }
 
-    /// Diagnoses several findings of a run, with at most one replay. It ends as soon as `gives_up` returns true.
+    /// Diagnoses several findings of a run. It ends as soon as `gives_up` returns true.
     pub(crate) fn findings(
         &self,
         test: &Arc<Test>,
@@ -73,6 +94,33 @@ impl Diagnoser<'_> {
         findings: &[&Finding],
         gives_up: &dyn Fn() -> bool,
     ) -> Vec<Diagnosis> {
+        let (mut own, digest) = self.in_this_program(test, seed, run, findings, gives_up);
+        // The statements of a library are not in the crate of its adapter.
+        let Some(probed) = self.probed.filter(|_| digest.is_some() && run.profile.has_course_interface) else {
+            return own;
+        };
+        let reason = match probed.explain(test, self.config, seed, run, findings, gives_up) {
+            Ok((found, theirs)) if theirs == digest => return found,
+            Ok((found, _)) if found.iter().any(|one| one.search == Search::GivenUp) => "the run is too long".to_owned(),
+            Ok(_) => "the copy has played another run".to_owned(),
+            Err(_) if gives_up() => {
+                return own.into_iter().map(|one| Diagnosis { search: Search::GivenUp, ..one }).collect();
+            }
+            Err(error) => error.to_string(),
+        };
+        own.iter_mut().for_each(|one| one.without_probes = Some(reason.clone()));
+        own
+    }
+
+    /// Does the same without a copy, and with at most one replay.
+    pub(crate) fn in_this_program(
+        &self,
+        test: &Arc<Test>,
+        seed: Seed,
+        run: &Run,
+        findings: &[&Finding],
+        gives_up: &dyn Fn() -> bool,
+    ) -> Explained {
         let shortened: Vec<Finding> = findings.iter().map(|finding| at_start_of_hang(finding)).collect();
         let findings: Vec<&Finding> = shortened.iter().collect();
         let wanted: Vec<&Finding> =
@@ -87,7 +135,7 @@ impl Diagnoser<'_> {
                     self.unwritten(Piece::Elections, Diagnosis::UNKNOWN)
                 }
                 (None, _) => self.without_replay(finding, test),
-                (Some(place), Ok(Replayed { histories, service })) => {
+                (Some(place), Ok(Replayed { histories, service, .. })) => {
                     let diagnosis = self.read(finding, test, &histories[place], service.as_ref());
                     match self.missing_piece(finding, test, run, &histories[place]) {
                         Some(piece) => self.unwritten(piece, diagnosis),
@@ -105,7 +153,8 @@ impl Diagnoser<'_> {
                 _ => diagnosis,
             }
         };
-        findings.iter().map(diagnose).collect()
+        let digest = replayed.as_ref().ok().filter(|_| !wanted.is_empty()).map(|replayed| replayed.digest);
+        (findings.iter().map(diagnose).collect(), digest)
     }
 
     pub(super) fn is_go(&self) -> bool {
@@ -118,10 +167,10 @@ impl Diagnoser<'_> {
         if !can_be_repeated || !has_sources || finding.at.is_none() || is_after_kill(finding) {
             return false;
         }
-        // Only Go shows where the values of a panic or of a request come from.
+        // Only a replay shows where the values of a panic or of a request come from.
         let has_value = finding.is_panic() || is_race_in_encoder(finding);
         let has_value = has_value || unregistered_type_of_service(finding, test).is_some();
-        self.is_go() && has_value || self.without_replay(finding, test).locations.is_empty()
+        has_value || self.without_replay(finding, test).locations.is_empty()
     }
 
     fn without_replay(&self, finding: &Finding, test: &Test) -> Diagnosis {
@@ -163,6 +212,7 @@ impl Diagnoser<'_> {
             let says = format!("this function started the server, and nothing had registered {name}");
             found = found.line(explainer.at_constructor(None, &says));
         }
+        found = found.and(explainer.held_borrow(finding, &history.parked));
         if !finding.is_panic() {
             found = found.and(explainer.named_lines(finding));
         }
@@ -249,7 +299,8 @@ fn of_raft(explainer: &Explainer<'_>, finding: &Finding, test: &Test, history: &
     let mut found = old_snapshot.unwrap_or(Diagnosis::UNKNOWN);
     if let [first, ..] = steps[..] {
         found.step = Some(first.missed_duty());
-        found = explainer.lines_of_step(first, found.note(first.note.map(str::to_owned)));
+        found = explainer
+            .lines_of_step(first, found.note(explainer.beginning_of(&first.step)).note(first.note.map(str::to_owned)));
     }
     // The reader also needs to see where it has shown.
     if steps.len() > 1 || panic.is_some() {
@@ -257,9 +308,16 @@ fn of_raft(explainer: &Explainer<'_>, finding: &Finding, test: &Test, history: &
     }
     if let [first, .., last] = steps[..] {
         let then = (first.duty != last.duty).then(|| format!("then, at {}, {}", last.step.end, last.sentence));
-        found = explainer.lines_of_step(last, found.note(then));
+        found = found.note(then);
+        if !found.locations.is_empty() || !explainer.lacks_statements(&first.step) {
+            found = explainer.lines_of_step(last, found);
+        }
     }
     found = found.and(panic.as_ref().and_then(|panic| explainer.lines_of_panic(panic, finding)));
+    // Without statements, the origins of the finding's data are only the lines that have passed them on.
+    if steps.first().is_some_and(|first| explainer.lacks_statements(&first.step)) {
+        return found;
+    }
     // The state that contradicts such a request is correct.
     if steps
         .first()

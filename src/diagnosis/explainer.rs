@@ -84,6 +84,20 @@ impl<'a> Explainer<'a> {
         self.at_place(&self.listing.declared(within, function)?, None, says)
     }
 
+    /// Returns the declaration of `Make`, `Start` or `Snapshot`, or of its counterpart in Rust.
+    pub(super) fn declared_in_raft(&self, function: &str) -> Option<SourcePlace> {
+        if *self.terms != Terms::Rust {
+            return self.listing.declared("raft", function);
+        }
+        let mut all = self.listing.functions().filter(|(_, own)| own.in_course == function);
+        let (file, only) = all.next().filter(|_| all.next().is_none())?;
+        Some(SourcePlace::new(file, only.first))
+    }
+
+    pub(super) fn task(&self) -> &'static str {
+        self.terms.choose("task", "goroutine")
+    }
+
     /// Marks a line as the statement that has made the wrong value.
     pub(super) fn underlined(&self, mut location: Location) -> Location {
         location.underline(self.listing);

@@ -48,8 +48,9 @@ mod watch;
 mod words;
 mod wrong_step;
 
-pub(crate) use diagnoser::Diagnoser;
+pub(crate) use diagnoser::{Diagnoser, Explained, ProbedCopy};
 pub(crate) use hints::{hint, likely, needs_signs, possible_mistakes, supported};
 pub(crate) use loss::loss_behind;
 pub(crate) use problems::{Harm, Problem};
+pub(crate) use replay::play_with_acts;
 pub(crate) use watch::step_watch;

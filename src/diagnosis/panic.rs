@@ -1,10 +1,13 @@
 //! Follows a panic back to the values that have caused it.
 
+use std::collections::BTreeSet;
+
 use super::explainer::Explainer;
 use super::record::{Input, Statement, Step};
 use super::replay::History;
 use super::words::change;
 use crate::base::{ServerId, SourcePlace};
+use crate::cluster::Parked;
 use crate::fact::internal::Fact;
 use crate::runner::internal::{Datum, Diagnosis, Duty, Finding, Location};
 use crate::sources::Line;
@@ -21,7 +24,10 @@ pub(super) struct Panic<'a> {
 impl<'a> Panic<'a> {
     pub(super) fn of(finding: &'a Finding, history: &'a History) -> Option<Panic<'a>> {
         let Fact::Panicked { place, message, .. } = finding.evidence.first()? else { return None };
-        let stack = [&[SourcePlace::parse(place)], &history.callers[..]].concat();
+        // Statements have no columns.
+        let place = SourcePlace::parse(place);
+        let stack =
+            [&[SourcePlace::new(place.file.trim_start_matches("./"), place.line)], &history.callers[..]].concat();
         // Go takes a moment to print its stack, so the very last step is usually empty.
         let mut own = history.steps.iter().rev().filter(|step| finding.servers.contains(&step.server.server));
         let step = own.find(|step| !step.accesses.is_empty()).map(|step| &**step);
@@ -35,8 +41,9 @@ impl<'a> Panic<'a> {
 
     /// Returns the index that its goroutine has read last, if the panic is about the bounds of a slice.
     pub(super) fn last_index(&self) -> Option<Datum> {
-        // These are the words of Go's runtime.
-        let step = self.step.filter(|_| self.reason.contains("out of range"))?;
+        // These are the words of the two runtimes.
+        let step =
+            self.step.filter(|_| ["out of range", "out of bounds"].iter().any(|words| self.reason.contains(words)))?;
         let goroutine = step.accesses.last()?.goroutine;
         let own = step.accesses.iter().rev().filter(|access| access.goroutine == goroutine);
         let is_index =
@@ -99,7 +106,10 @@ impl Explainer<'_> {
     /// Returns the missed duty if `Snapshot` has panicked instead of ignoring its call. Such a step never ends, so nothing has
     /// compared it.
     pub(super) fn panic_at_old_snapshot(&self, panic: &Panic<'_>) -> Option<Diagnosis> {
-        let is_in_snapshot = panic.stack.iter().any(|place| self.line_is(place, |line| line.function == "Snapshot"));
+        let is_in_snapshot = panic
+            .stack
+            .iter()
+            .any(|place| self.line_is(place, |line| line.function == "Snapshot" || line.owner.in_course == "Snapshot"));
         Some(Diagnosis::missed(Duty::IgnoreOldSnapshot, old_snapshot(panic.step.filter(|_| is_in_snapshot)?)?))
     }
 
@@ -125,6 +135,29 @@ impl Explainer<'_> {
             .line(self.at_place(innermost, finding.at, "this line panicked with the value that its function got"))
             .function(panic.step.and_then(|step| self.at_callee(step, statement, &panic.stack)));
         Some(found.line(own.get(1).and_then(|caller| self.at_caller(caller, statement, finding.at))))
+    }
+
+    /// Returns the `.await`s at which tasks of a server wait with a borrow, if its panic is about one.
+    pub(super) fn held_borrow(&self, finding: &Finding, parked: &[Parked]) -> Option<Diagnosis> {
+        finding.evidence.iter().find(|fact| matches!(fact, Fact::BorrowHeld { .. } | Fact::CalledBackOrHeld { .. }))?;
+        let mut found = Diagnosis::UNKNOWN;
+        let mut candidates = BTreeSet::new();
+        for task in parked.iter().filter(|task| task.server.is_some_and(|life| finding.servers.contains(&life.server)))
+        {
+            candidates.extend(self.line(&task.stack[0]).map(|line| line.place().to_string()));
+            for line in task.stack.iter().filter_map(|place| self.line(place)) {
+                let Some(borrow) = line.syntax.borrowed_in else { continue };
+                let says = format!("a task waits here, and still holds the borrow of line {borrow}");
+                found = found.line(self.at_place(&line.place(), Some(task.since), &says));
+            }
+        }
+        let is_unknown = found.locations.is_empty() && !candidates.is_empty();
+        Some(found.note(is_unknown.then(|| {
+            format!(
+                "the holder of the borrow is unknown; the server's tasks wait at {}",
+                Vec::from_iter(candidates).join(", ")
+            )
+        })))
     }
 
     fn at_unset_field(&self, panic: &Panic<'_>) -> Option<Location> {

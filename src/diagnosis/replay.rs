@@ -14,9 +14,15 @@ use super::services::ServiceRecord;
 use super::unwritten::Activity;
 use super::wrong_step::WrongStep;
 use crate::base::{Instant, Seed, SourcePlace};
+use crate::cluster::Parked;
+use crate::fact::Terms;
 use crate::lab::Test;
 use crate::oracle::Subject;
-use crate::runner::internal::{Finding, Patience, Pulse, Run, Search, Watch, play_until};
+use crate::probes::{self, Journal};
+use crate::runner::internal::{
+    FinalState, Finding, Patience, Pulse, Run, RunConfig, Search, Watch, play_until, with_backtraces,
+};
+use crate::sources::Listing;
 use crate::trace::internal::{Event, Sink};
 
 /// How often the waiting thread looks at the replay.
@@ -34,6 +40,8 @@ pub(super) struct Replayed {
     /// One for each finding.
     pub(super) histories: Vec<History>,
     pub(super) service: Option<ServiceRecord>,
+    /// That of the run, as far as it was played.
+    pub(super) digest: u64,
 }
 
 /// What has happened up to a finding.
@@ -43,8 +51,10 @@ pub(super) struct History {
     /// None for a library. Most of its variables are unknown, and it has steps that Figure 2 lacks.
     pub(super) wrong: Option<Vec<WrongStep>>,
     pub(super) activity: Activity,
-    /// For a panic in Go, the calls that have led to it.
+    /// For a panic, the calls that have led to it.
     pub(super) callers: Vec<SourcePlace>,
+    /// Where the tasks wait at the end of the replay.
+    pub(super) parked: Vec<Parked>,
 }
 
 struct Recording {
@@ -62,7 +72,7 @@ impl Recording {
         }
     }
 
-    fn finish(mut self, finding: &Finding, callers: &[SourcePlace]) -> History {
+    fn finish(mut self, finding: &Finding, end: &FinalState) -> History {
         let dead = if finding.is_panic() { &finding.servers[..] } else { &[] };
         let steps = self.recorder.finish(dead);
         self.compare();
@@ -70,7 +80,8 @@ impl Recording {
             steps,
             wrong: self.comparison.as_mut().map(Comparison::finish),
             activity: self.activity,
-            callers: callers.to_vec(),
+            callers: end.callers.to_vec(),
+            parked: end.goroutines.clone(),
         }
     }
 }
@@ -107,6 +118,38 @@ impl Sink for Recordings {
     }
 }
 
+/// Like [`play_until`]. A server in Go reports its acts and its waits itself. For Rust, this adds them.
+pub(crate) fn play_with_acts(
+    test: &Test,
+    config: &RunConfig,
+    listing: &Listing,
+    seed: Seed,
+    until: Instant,
+    sink: Rc<RefCell<dyn Sink>>,
+    pulse: Pulse,
+) -> (Run, FinalState) {
+    let play = |sink| play_until(test, config, seed, until, sink, pulse);
+    if config.factory.terms() != Terms::Rust {
+        return play(sink);
+    }
+    let journal = Journal::new(sink);
+    let (run, mut end) = with_backtraces(probes::table().is_none(), || probes::follow(journal.clone(), play));
+    let journal = journal.borrow();
+    end.callers = if journal.panic.is_empty() {
+        end.callers.iter().filter_map(|place| listing.own_place(place)).collect()
+    } else {
+        journal.panic[..].into()
+    };
+    // The first of these is the panic itself, unless that is in a library.
+    let panic =
+        run.findings().find(|finding| finding.is_panic()).and_then(|finding| listing.line(finding.place.as_ref()?));
+    let first = end.callers.first().and_then(|place| listing.line_at(place));
+    if panic.zip(first).is_some_and(|(panic, first)| panic.is_in_function_of(&first)) {
+        end.callers = end.callers[1..].into();
+    }
+    (run, FinalState { waits: journal.waits(), goroutines: journal.parked(), ..end })
+}
+
 impl Diagnoser<'_> {
     /// Returns the steps before each finding, which must have an instant. The replay ends after the last one. Work limits it,
     /// so the load of the machine changes no diagnosis.
@@ -129,6 +172,7 @@ impl Diagnoser<'_> {
         let (test, beat, digest) = (test.clone(), pulse.clone(), run.digest);
         let end = Instant::START + run.figures.virtual_time;
         let findings: Vec<Finding> = findings.iter().copied().cloned().collect();
+        let listing = self.listing.clone();
         // A run can block when it is played again. So another thread plays it, and this one can stop waiting.
         let work = move || {
             let at = |finding: &Finding| finding.at.unwrap_or_default();
@@ -148,7 +192,7 @@ impl Diagnoser<'_> {
                 pulse: beat.clone(),
             }));
             let until = findings.iter().map(at).max().unwrap_or_default() + LONGEST_STEP;
-            let (again, final_state) = play_until(&test, &config, seed, until, recordings.clone(), beat);
+            let (again, final_state) = play_with_acts(&test, &config, &listing, seed, until, recordings.clone(), beat);
             // Only a whole run has a digest to compare.
             let is_same =
                 if until < end { Instant::START + again.figures.virtual_time >= until } else { again.digest == digest };
@@ -157,12 +201,12 @@ impl Diagnoser<'_> {
                 let _ = sender.send(Err(Search::GivenUp));
                 return;
             }
-            let finish = |(recording, finding): (Recording, _)| recording.finish(finding, &final_state.callers);
+            let finish = |(recording, finding): (Recording, _)| recording.finish(finding, &final_state);
             let histories = steps.into_iter().zip(&findings).map(finish).collect();
             if let Some(service) = &mut service {
                 service.final_state = final_state;
             }
-            let replayed = Replayed { histories, service };
+            let replayed = Replayed { histories, service, digest: again.digest.bits() };
             // Sending fails if the caller has stopped waiting. That is fine.
             let _ = sender.send(if is_same { Ok(replayed) } else { Err(Search::OtherRun) });
         };

@@ -6,7 +6,7 @@ use super::record::{Input, Shown, Statement, Step};
 use super::words::{change, occasion};
 use super::wrong_step::{Selector, WrongStep};
 use crate::base::{SourcePlace, Term};
-use crate::fact::CallId;
+use crate::fact::{CallId, Terms};
 use crate::runner::Actor;
 use crate::runner::internal::{Diagnosis, Location};
 use crate::sources::Line;
@@ -69,6 +69,10 @@ impl Explainer<'_> {
             if !is_first && !has_taken_part(*selector, step) {
                 continue;
             }
+            // A later selector only stands in for a statement that has not run, and not for one that is unknown.
+            if position > 0 && self.lacks_statements(step) {
+                break;
+            }
             let Some((step, Choice { stack, says })) = self.follow(step, *selector) else { continue };
             let mut line =
                 self.at_place(&stack[0], Some(step.end), &says).map(|line| line.by(actor(step, *selector, &stack)));
@@ -91,6 +95,29 @@ impl Explainer<'_> {
         }
         let caller = stack.get(1).filter(|_| !self.line_is(&stack[0], Line::is_guarded));
         found.function(caller.and_then(|caller| self.at_caller(caller, &stack[0], Some(step.end))))
+    }
+
+    /// Returns whether a step is one of a program in Rust without probes.
+    pub(super) fn lacks_statements(&self, step: &Step) -> bool {
+        *self.terms == Terms::Rust && step.accesses.is_empty()
+    }
+
+    /// Says where such a step has begun. That line can be correct, so it is no location.
+    pub(super) fn beginning_of(&self, step: &Step) -> Option<String> {
+        let line = || {
+            let line = self.line(step.began.as_ref()?)?;
+            Some(format!("{}, in {}", line.place(), line.function))
+        };
+        let place = match step.inputs.first() {
+            _ if !self.lacks_statements(step) => return None,
+            Some(Input::Request(rpc)) => format!("in the handler of {} (registered at {})", rpc.call.name, line()?),
+            Some(Input::Reply(rpc)) => format!("at the `.await` of the reply to {} (sent at {})", rpc.name(), line()?),
+            Some(Input::Boot) => "in the function that makes the server".to_owned(),
+            Some(Input::Snapshot { .. }) => "in `Raft::snapshot`".to_owned(),
+            None if !step.outputs.accepted.is_empty() => "in `Raft::start`".to_owned(),
+            None => format!("at the `.await` at {}", line()?),
+        };
+        Some(format!("this step began {place}"))
     }
 
     /// Returns the function from which a line has got a value. The functions of the `running` lines have not returned.
@@ -139,7 +166,7 @@ impl Explainer<'_> {
                 choice(self.outside(&statement.act.stack, Line::is_in_helper), says)
             }
             Selector::Started(call) => {
-                let says = format!("this line started the goroutine that sent {}", CallId::from(call));
+                let says = format!("this line started the {} that sent {}", self.task(), CallId::from(call));
                 choice(&step.message(call)?.act.history.started, says)
             }
             Selector::Woke(call) => {
@@ -175,10 +202,9 @@ impl Explainer<'_> {
             Selector::Waits(goroutine) => self.wait(step, goroutine),
             Selector::LastBranch => self.last_branch(step),
             Selector::Last => self.last_statement(step),
-            Selector::Function(function) => choice(
-                &[self.listing.declared("raft", function)?],
-                "raftlab cannot name a single line in this function",
-            ),
+            Selector::Function(function) => {
+                choice(&[self.declared_in_raft(function)?], "raftlab cannot name a single line in this function")
+            }
         }
     }
 
@@ -200,7 +226,7 @@ impl Explainer<'_> {
         };
         let locks: Vec<&str> = blocked.holds.iter().map(|(_, name)| name.as_str()).collect();
         let holding = if locks.is_empty() { String::new() } else { format!(", holding {}", locks.join(" and ")) };
-        choice(stack, format!("a goroutine of {} {verb} (since {}){holding}", step.server, blocked.since))
+        choice(stack, format!("a {} of {} {verb} (since {}){holding}", self.task(), step.server, blocked.since))
     }
 
     /// Chooses the function that does other work in the step, too. Without one, it is the caller of the function with the timer.

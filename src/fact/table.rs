@@ -672,13 +672,13 @@ facts! {
         => "the {task} that was spawned at {spawned} was running";
     BorrowHeld { place: String }
         => "the RefCell that is needed at {place} is held by a task that waits: a borrow lives across an `.await`, \
-            which with locks would be a deadlock; it is one of these";
+            which with locks would be a deadlock";
     CalledBack { place: String }
         => "no other task of the server waits, so it is a call back into the server at {place}, while a caller of it \
             still borrows the RefCell";
     CalledBackOrHeld { place: String }
         => "it is either a call back into the server at {place}, while a caller of it still borrows the RefCell, or \
-            a borrow that lives across an `.await`, which with locks would be a deadlock; then one of these holds it";
+            a borrow that lives across an `.await`, which with locks would be a deadlock";
     ClippyNamesBorrows {}
         => "`cargo clippy` names each borrow that lives across an `.await` (await_holding_refcell_ref)";
     TaskIsReady { groups: Vec<(String, usize)>, spawned: String }

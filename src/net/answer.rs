@@ -9,10 +9,11 @@ use std::task::{Context, Poll, Waker};
 use bytes::Bytes;
 use slab::Slab;
 
-use crate::sim::{GroupId, Place, waits};
+use crate::sim::{CALL, GroupId, Place, note_outcome, waits};
 
 /// An unresolved call.
 pub(super) struct Pending {
+    number: u64,
     /// The group that made the call.
     pub(super) group: GroupId,
     /// Where the call was made.
@@ -26,8 +27,8 @@ pub(super) struct Pending {
 
 impl Pending {
     /// Creates the state of a new call.
-    pub(super) fn new(group: GroupId, place: Place) -> Pending {
-        Pending { group, place, outcome: None, caller: None, abandoned: false }
+    pub(super) fn new(number: u64, group: GroupId, place: Place) -> Pending {
+        Pending { number, group, place, outcome: None, caller: None, abandoned: false }
     }
 }
 
@@ -57,6 +58,7 @@ impl Future for Answer {
         let pending = &mut calls[*key];
         match pending.outcome.take() {
             Some(outcome) => {
+                note_outcome(pending.number);
                 calls.remove(*key);
                 drop(calls);
                 self.waiting = None;
@@ -64,7 +66,7 @@ impl Future for Answer {
             }
             None => {
                 pending.caller = Some(context.waker().clone());
-                waits("`call`", pending.place);
+                waits(CALL, pending.place);
                 Poll::Pending
             }
         }

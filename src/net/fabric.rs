@@ -278,7 +278,7 @@ impl Fabric {
         }
         call.tell(&self.trace, CallEvent::Sent { description, args, bytes, computed });
 
-        let key = self.wait_for_outcome(caller, place);
+        let key = self.wait_for_outcome(call.number(), caller, place);
         let link = Link { from: call.from(), to };
         let target = self.services.borrow()[to.number()].clone();
         match target {
@@ -294,9 +294,9 @@ impl Fabric {
         numbers.get()
     }
 
-    fn wait_for_outcome(&self, caller: &Caller, place: Place) -> usize {
+    fn wait_for_outcome(&self, number: u64, caller: &Caller, place: Place) -> usize {
         let mut calls = self.calls.borrow_mut();
-        let key = calls.insert(Pending::new(caller.group(), place));
+        let key = calls.insert(Pending::new(number, caller.group(), place));
         if calls.len() > self.sim.limits().messages {
             self.sim.over(Limit::Messages, caller.group());
         }

@@ -241,6 +241,8 @@ impl<'a> Description<'a> {
         let is_said = |fact: &&Fact| {
             self.diagnosis.locations.iter().take(2).any(|shown| match fact {
                 Fact::DataRace { .. } => true,
+                // The diagnosis names the holder of a borrow, or all candidates.
+                Fact::TaskWaits { .. } if self.finding.is_panic() => true,
                 Fact::Accessed { place, encodes: false, .. } => shown.place() == *place,
                 _ => shown.says == fact.text(terms),
             })
@@ -259,6 +261,13 @@ impl<'a> Description<'a> {
         for note in notes {
             lines.labelled(Need::Always, "note", Some(note.text(terms)));
         }
+        let without_probes = self.diagnosis.without_probes.as_ref();
+        lines.labelled(
+            Need::Always,
+            "note",
+            without_probes
+                .map(|reason| format!("raftlab could not record the statements in a copy of your crate: {reason}")),
+        );
         lines.labelled(Need::Always, "note", self.options.clone());
     }
 

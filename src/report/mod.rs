@@ -40,7 +40,6 @@ mod checklist;
 mod comparison;
 #[cfg(feature = "go")]
 pub(crate) mod coverage;
-#[cfg(feature = "go")]
 pub(crate) mod debugger;
 pub(crate) mod description;
 mod diagram;
@@ -82,7 +81,6 @@ pub(crate) use answer::{
 };
 pub use comparison::comparison_text;
 pub(crate) use comparison::remarks_text;
-#[cfg(feature = "go")]
 pub(crate) use diagram::StepCode;
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) use diagram::drawing::drawing_of;

@@ -1,7 +1,6 @@
 //! Chooses the question of `raftlab replay` that tells most about a problem.
 
 use super::replay::quoted;
-use crate::fact::Terms;
 use crate::oracle::Subject;
 use crate::runner::internal::{Diagnosis, Finding, RunResult};
 
@@ -16,14 +15,19 @@ pub(crate) struct NextQuestion {
 impl NextQuestion {
     /// Returns none if there is no such question, or no statement to ask about.
     pub(crate) fn about(result: &RunResult, finding: &Finding, diagnosis: &Diagnosis) -> Option<NextQuestion> {
-        let is_lab_in_go = result.wording.terms != Terms::Rust && result.run.profile.has_course_interface;
-        if !is_lab_in_go || result.run.events == 0 || diagnosis.unwritten.is_some() || finding.is_about(Subject::Gob) {
+        let terms = &result.wording.terms;
+        let has_probes = result.run.profile.has_course_interface && diagnosis.without_probes.is_none();
+        if !has_probes || result.run.events == 0 || diagnosis.unwritten.is_some() || finding.is_about(Subject::Gob) {
             return None;
         }
         let at = diagnosis.locations.first()?.at.or(finding.at)?;
         if finding.has_open_call() && diagnosis.step.is_none() {
             let position = format!("--to {}", finding.at?);
-            return Some(NextQuestion { options: "--goroutines".to_owned(), position, effect: "show who waits" });
+            return Some(NextQuestion {
+                options: terms.choose("--tasks", "--goroutines").to_owned(),
+                position,
+                effect: "show who waits",
+            });
         }
         let Some((field, server)) = diagnosis.field.as_ref().zip(diagnosis.server.or(finding.servers.first().copied()))
         else {
@@ -34,7 +38,7 @@ impl NextQuestion {
             });
         };
         Some(NextQuestion {
-            options: format!("--writes {}", quoted(&format!("rf.{field}"))),
+            options: format!("--writes {}", quoted(&format!("{}{field}", terms.choose("", "rf.")))),
             position: format!("--server {} --to {at}", server.number()),
             effect: "show who changed it",
         })

@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use super::drops::one_by_one;
 use super::join::{JoinHandle, joined};
+use super::listener::{LISTENER, Listener, TaskEvent};
 use super::pace::Paces;
 use super::place::{self, Place, TaskStatus};
 use super::pulse::Pulse;
@@ -63,6 +64,7 @@ impl Simulation {
             instructions: Cell::new(0),
             shared: RefCell::default(),
             paces: RefCell::default(),
+            listener: LISTENER.get(),
         };
         Simulation { sim: Sim(Rc::new(core), None) }
     }
@@ -136,6 +138,7 @@ pub(super) struct Core {
     /// At most one value of each type; see [`Sim::shared`].
     shared: RefCell<Vec<Rc<dyn Any>>>,
     pub(super) paces: RefCell<Paces>,
+    listener: Option<Listener>,
 }
 
 /// The group and task whose code is running.
@@ -202,7 +205,7 @@ impl Sim {
     /// Returns the server to which a group belongs.
     #[cfg(feature = "go")]
     pub(crate) fn server_of(&self, group: GroupId) -> Option<Incarnation> {
-        self.0.groups.borrow()[group.0 as usize].server
+        self.0.server_of(group)
     }
 
     /// Notifies `observer` of every poll of the group's tasks from now on.
@@ -277,6 +280,7 @@ impl Sim {
         }
         let mut tasks = self.0.tasks.borrow_mut();
         tasks.insert(group, observed, spawned, future);
+        self.0.tell(|| TaskEvent::Spawned(tasks.serial));
         if tasks.len() > self.0.limits.tasks {
             self.over(Limit::Tasks, group);
         }
@@ -337,7 +341,9 @@ impl Sim {
     /// Runs `call` as code of `group`, inside or outside of a task.
     pub fn enter<T>(&self, group: GroupId, call: impl FnOnce() -> T) -> T {
         let caller = self.0.set_at_work(Some(AtWork { group, task: None }));
+        self.0.tell(|| TaskEvent::Called(self.0.server_of(group)));
         let result = call();
+        self.0.tell(|| TaskEvent::Returned);
         self.0.set_at_work(caller);
         result
     }
@@ -386,6 +392,17 @@ impl Sim {
 }
 
 impl Core {
+    #[inline]
+    fn tell(&self, event: impl FnOnce() -> TaskEvent) {
+        if let Some(listener) = self.listener {
+            listener(self.clock.now(), event());
+        }
+    }
+
+    fn server_of(&self, group: GroupId) -> Option<Incarnation> {
+        self.groups.borrow().get(group.0 as usize)?.server
+    }
+
     fn run(&self) -> End {
         loop {
             self.run_ready();
@@ -428,6 +445,7 @@ impl Core {
         }
         self.set_at_work(Some(AtWork { group, task: Some(spawned) }));
         place::forget_wait();
+        self.tell(|| TaskEvent::Polled { serial: key.serial, server: self.server_of(group), spawned });
         let pending = future.as_mut().poll(&mut Context::from_waker(&waker)).is_pending();
         let wait = place::noted();
         let rest = if pending {
@@ -437,6 +455,7 @@ impl Core {
             Some(future)
         };
         drop(rest);
+        self.tell(|| if pending { TaskEvent::Waits(wait) } else { TaskEvent::Finished(key.serial) });
         if let Some(observer) = &observer {
             observer.after_poll();
         }

@@ -6,7 +6,7 @@ use std::future::poll_fn;
 use std::rc::Rc;
 use std::task::{Poll, Waker};
 
-use super::place::{Place, waits};
+use super::place::{Place, SEND, waits};
 
 struct Exchange<T> {
     /// Items that were offered but not taken yet, in order, each with its number.
@@ -54,7 +54,7 @@ impl<T> HandOver<T> {
                 return Poll::Ready(());
             }
             exchange.givers.push(context.waker().clone());
-            waits("`send`", place);
+            waits(SEND, place);
             Poll::Pending
         })
         .await;

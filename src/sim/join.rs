@@ -6,7 +6,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
-use super::place::{Place, waits};
+use super::place::{JOIN, Place, waits};
 
 struct Slot<T> {
     result: Option<T>,
@@ -54,7 +54,7 @@ impl<T> Future for JoinHandle<T> {
             Some(result) => Poll::Ready(result),
             None => {
                 slot.waiting = Some(context.waker().clone());
-                waits("task spawned", self.spawned);
+                waits(JOIN, self.spawned);
                 Poll::Pending
             }
         }

@@ -13,6 +13,7 @@
 //! | `limits` | The resource limits of a run |
 //! | `drops` | Dropping values whose destructors may panic |
 //! | `place` | Where tasks were spawned, and where they wait |
+//! | `listener` | Which task runs, for the explanation of a run |
 //! | `pulse` | The progress of a simulation, readable from another thread |
 //! | `sleep`, `timeout`, `join`, `notify`, `channel`, `handover` | What tasks can wait for |
 //!
@@ -24,6 +25,7 @@ mod executor;
 mod handover;
 mod join;
 mod limits;
+mod listener;
 mod notify;
 mod pace;
 mod place;
@@ -41,11 +43,13 @@ pub use executor::{End, Sim, Simulation};
 pub use handover::{HandOver, Taker, handover};
 pub use join::JoinHandle;
 pub use limits::{Limit, Limits};
+pub(crate) use listener::{TaskEvent, listen_to_tasks, note_outcome, take_outcome};
 pub use notify::Notify;
 pub(crate) use pace::TaskStall;
 #[cfg(feature = "go")]
 pub(crate) use pace::{Drift, Slowness};
 pub(crate) use place::shown_location;
+pub(crate) use place::{CALL, JOIN, SEND, SLEEP, map_columns};
 pub use place::{Place, TaskStatus, Wait, forget_wait, waits};
 pub use pulse::{Beat, Pulse};
 pub use sleep::Sleep;

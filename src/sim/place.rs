@@ -7,6 +7,7 @@ use std::cell::Cell;
 use std::fmt;
 use std::panic::Location;
 use std::rc::Rc;
+use std::sync::OnceLock;
 
 /// Returns whether a location is in raftlab's own files.
 fn is_own(location: &Location<'_>) -> bool {
@@ -18,8 +19,25 @@ fn is_own(location: &Location<'_>) -> bool {
 
 /// Returns how reports call a location.
 pub(crate) fn shown_location(location: &Location<'_>) -> String {
-    if is_own(location) { "a call of raftlab".to_owned() } else { location.to_string() }
+    if is_own(location) {
+        return "a call of raftlab".to_owned();
+    }
+    let column = COLUMNS.get().map_or(location.column(), |original| original(location));
+    format!("{}:{}:{column}", location.file(), location.line())
 }
+
+static COLUMNS: OnceLock<fn(&Location<'_>) -> u32> = OnceLock::new();
+
+/// Lets a program with probes show the columns of its original.
+pub(crate) fn map_columns(original: fn(&Location<'_>) -> u32) {
+    COLUMNS.get_or_init(|| original);
+}
+
+/// Some values of [`Wait::on`].
+pub(crate) const CALL: &str = "`call`";
+pub(crate) const JOIN: &str = "task spawned";
+pub(crate) const SEND: &str = "`send`";
+pub(crate) const SLEEP: &str = "`sleep`";
 
 /// A source location.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -5,7 +5,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use super::Sim;
-use super::place::{Place, waits};
+use super::place::{Place, SLEEP, waits};
 use super::timer::{Action, TimerKey};
 use crate::base::Instant;
 
@@ -51,7 +51,7 @@ impl Future for Sleep {
     fn poll(mut self: Pin<&mut Sleep>, context: &mut Context<'_>) -> Poll<()> {
         let poll = self.poll_unnoted(context);
         if poll.is_pending() {
-            waits("`sleep`", self.place);
+            waits(SLEEP, self.place);
         }
         poll
     }

@@ -52,7 +52,7 @@ pub(super) struct Task {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct TaskKey {
     run: u64,
-    serial: u64,
+    pub(super) serial: u64,
     slot: usize,
 }
 
@@ -91,7 +91,8 @@ impl Wake for TaskWaker {
 pub(super) struct Tasks {
     run: u64,
     slots: Slab<Task>,
-    serial: u64,
+    /// That of the newest task.
+    pub(super) serial: u64,
     ready: Vec<usize>,
     /// Groups whose tasks are not polled. `parked` contains the tasks of these groups that would otherwise be ready.
     paused: Vec<GroupId>,

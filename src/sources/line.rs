@@ -42,14 +42,14 @@ impl Line<'_> {
 
     /// Returns whether the line is in a small function that returns a value. One that returns a boolean decides something.
     pub(crate) fn is_in_accessor(&self) -> bool {
-        self.owner.returns_value && self.owner.size <= ACCESSOR && !self.is_in_predicate()
+        self.owner.returns_value && !self.owner.has_effects && self.owner.size <= ACCESSOR && !self.is_in_predicate()
     }
 
     /// Returns whether the line is in a small function that compares something, and returns a boolean. A getter, such as
     /// one for the role, is none.
     pub(crate) fn is_in_predicate(&self) -> bool {
-        let Declaration { returns_bool, compares, has_parameters, size, .. } = *self.owner;
-        returns_bool && compares && size <= ACCESSOR && (has_parameters || size > 1)
+        let Declaration { returns_bool, compares, has_parameters, has_effects, size, .. } = *self.owner;
+        returns_bool && !has_effects && compares && size <= ACCESSOR && (has_parameters || size > 1)
     }
 
     /// Returns whether the line only prints or saves, asks whether the server is killed, or answers the tester.

@@ -82,15 +82,44 @@ impl Listing {
 
     /// Creates the listing of a Rust package in `folder`.
     pub fn of_rust(folder: &Path, sources: Vec<Source>) -> Listing {
-        let file = |Source { path, text }| {
+        let file = |source: Source| {
+            let (name, text) = (source.name(), source.text);
             let code = text.lines().flat_map(|line| [line.split("//").next().unwrap_or(line), "\n"]).collect();
-            (path.to_string_lossy().replace('\\', "/"), Arc::new(File { text, code, syntax: OnceLock::new() }))
+            (name, Arc::new(File { text, code, syntax: OnceLock::new() }))
         };
         Listing {
             folder: in_repository(folder),
             root: folder.to_owned(),
             files: sources.into_iter().map(file).collect(),
         }
+    }
+
+    /// Notes that only the functions at these places get the Raft. A single file in Rust does not show that.
+    pub(crate) fn with_raft_in(mut self, functions: &[SourcePlace]) -> Listing {
+        for (name, file) in &mut self.files {
+            let mut syntax = file.syntax().clone();
+            for declaration in &mut syntax.declarations {
+                declaration.has_raft = functions.contains(&SourcePlace::new(name, declaration.first));
+            }
+            *file = Arc::new(File { text: file.text.clone(), code: file.code.clone(), syntax: syntax.into() });
+        }
+        self
+    }
+
+    /// Like [`Line::compares`], without the search for the line's text.
+    pub(crate) fn compares_at(&self, place: &SourcePlace) -> bool {
+        self.files
+            .get(&*place.file)
+            .and_then(|file| file.syntax().lines.get(&place.line))
+            .is_some_and(|line| line.compares)
+    }
+
+    /// Returns a place of a backtrace under the name of its file, unless it is in a library.
+    pub(crate) fn own_place(&self, place: &SourcePlace) -> Option<SourcePlace> {
+        let line = self.line_at(place)?;
+        let [theirs, own] =
+            [Path::new(&*place.file), &self.root.join(line.file)].map(|path| std::path::absolute(path).ok());
+        (theirs == own).then(|| line.place())
     }
 
     /// Returns the files of both listings, which have the same folder.

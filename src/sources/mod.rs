@@ -33,7 +33,7 @@ mod listing;
 mod manifest;
 mod package;
 mod prints;
-mod rust_syntax;
+pub(crate) mod rust_syntax;
 mod search;
 mod signs;
 mod syntax;
@@ -42,7 +42,7 @@ mod tests;
 mod tests_only;
 #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only servers in Go use files"))]
 mod used_files;
-mod walk;
+pub(crate) mod walk;
 
 pub(crate) use cargo::cargo;
 pub(crate) use functions::{Function, Functions, Move, without_comment};
@@ -55,6 +55,7 @@ pub(crate) use prints::untraced_prints;
 pub use search::{Sighting, search};
 pub use signs::{ACCESS, Form, NONDETERMINISM, Sign};
 pub(crate) use syntax::{Declaration, Syntax};
+pub(crate) use tests_only::is_only_for_tests;
 #[cfg(feature = "go")]
 pub(crate) use used_files::FileUse;
 pub(crate) use used_files::UsedFiles;

@@ -24,6 +24,13 @@ pub struct Source {
     pub text: String,
 }
 
+impl Source {
+    /// Returns the name of the file in places.
+    pub(crate) fn name(&self) -> String {
+        self.path.to_string_lossy().replace('\\', "/")
+    }
+}
+
 /// The relevant values in a manifest.
 #[derive(Deserialize)]
 struct Manifest {

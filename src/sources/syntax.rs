@@ -22,6 +22,9 @@ pub(crate) struct Syntax {
 #[serde(default, rename_all = "PascalCase")]
 pub(crate) struct Declaration {
     pub(crate) name: String,
+    /// For a function of raftlab's interface in Rust, the name of its counterpart in Go.
+    #[serde(skip)]
+    pub(crate) in_course: String,
     /// Its first and its last line.
     pub(crate) first: u32,
     pub(crate) last: u32,
@@ -35,6 +38,9 @@ pub(crate) struct Declaration {
     /// Whether it gets the Raft, and not only a part such as its log.
     pub(crate) has_raft: bool,
     pub(crate) returns_value: bool,
+    /// Whether it does more than compute its result. In Rust, a handler returns its reply.
+    #[serde(skip)]
+    pub(crate) has_effects: bool,
     pub(crate) returns_bool: bool,
     pub(crate) compares: bool,
     /// Whether it builds or sends an `ApplyMsg`.
@@ -76,6 +82,9 @@ pub(crate) struct LineSyntax {
     /// The fields and methods that it uses, and the fields that it only sets.
     pub(crate) reads: Vec<String>,
     pub(crate) writes: Vec<String>,
+    /// For an `.await` in Rust, the line of a borrow of a `RefCell` that is still alive.
+    #[serde(skip)]
+    pub(crate) borrowed_in: Option<u32>,
     /// The field with a map or a slice, if it sets an element.
     pub(crate) stores_in: Option<String>,
 }

@@ -13,6 +13,10 @@ pub(super) fn is_for_tests(attributes: &[Attribute]) -> bool {
     })
 }
 
+pub(crate) fn is_only_for_tests(item: &Item) -> bool {
+    is_for_tests(attributes(item))
+}
+
 /// Returns the attributes of an item. Returns none for kinds of items that are not checked.
 pub(super) fn attributes(item: &Item) -> &[Attribute] {
     match item {

@@ -6,29 +6,29 @@ use syn::visit::{self, Visit};
 
 /// What the walk does after a node.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Children {
+pub(crate) enum Children {
     Visit,
     Skip,
 }
 
-struct Walker<'a>(&'a mut dyn FnMut(Node<'_>) -> Children);
+struct Walker<'a, 'ast>(&'a mut dyn FnMut(Node<'ast>) -> Children);
 
 macro_rules! nodes {
     ($($kind:ident: $method:ident,)*) => {
         /// The kinds of nodes that a callback gets.
         #[derive(Clone, Copy)]
-        pub(super) enum Node<'a> {
+        pub(crate) enum Node<'a> {
             $($kind(&'a syn::$kind),)*
         }
 
         /// Calls `each` for a node and all below it, parents first.
-        pub(super) fn walk(top: Node<'_>, each: &mut dyn FnMut(Node<'_>) -> Children) {
+        pub(crate) fn walk<'a>(top: Node<'a>, each: &mut dyn FnMut(Node<'a>) -> Children) {
             match top {
                 $(Node::$kind(node) => Walker(each).$method(node),)*
             }
         }
 
-        impl<'ast> Visit<'ast> for Walker<'_> {
+        impl<'ast> Visit<'ast> for Walker<'_, 'ast> {
             // Attributes and paths occur in most nodes, and each would get its own copy.
             $(#[inline(never)]
             fn $method(&mut self, node: &'ast syn::$kind) {
@@ -50,9 +50,22 @@ nodes! {
     ImplItemFn: visit_impl_item_fn,
     Item: visit_item,
     Macro: visit_macro,
+    Pat: visit_pat,
     PatType: visit_pat_type,
     Path: visit_path,
     Signature: visit_signature,
     Stmt: visit_stmt,
     Type: visit_type,
+}
+
+/// Calls `each` for the nodes directly below one.
+pub(crate) fn children<'a>(top: Node<'a>, each: &mut dyn FnMut(Node<'a>)) {
+    let mut is_top = true;
+    walk(top, &mut |node| {
+        if std::mem::take(&mut is_top) {
+            return Children::Visit;
+        }
+        each(node);
+        Children::Skip
+    });
 }

@@ -51,7 +51,7 @@ pub(crate) enum Effect {
     /// The service has processed all that it has taken from Raft, and waits for more. The statement is the one that has
     /// last decoded a snapshot.
     Settles,
-    /// The server has run these statements since its last act of this kind.
+    /// The server has run these statements since its last act of this kind. In Rust, the stack says where the task has gone on.
     Runs(Arc<[Access]>),
 }
 
@@ -209,6 +209,8 @@ pub enum Argument {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct History {
     pub(crate) goroutine: Option<u32>,
+    /// For a write in Rust: its values are those of a field, and its follower is unknown. The next inspection shows what it has changed.
+    pub(crate) is_unconfirmed: bool,
     /// The `go` statement that has started it, with its callers, and so on.
     pub(crate) started: Stack,
     /// Where it has last waited by itself, or else the goroutine that has started it.

@@ -114,6 +114,11 @@ pub enum ReplyDescription {
 }
 
 impl ReplyDescription {
+    /// Returns whether it grants a vote or accepts entries.
+    pub(crate) fn approves(&self) -> bool {
+        matches!(self, Self::RequestVote { vote_granted: true, .. } | Self::AppendEntries { success: true, .. })
+    }
+
     /// Returns the term of the server that replied, or none if there is no description.
     pub const fn term(&self) -> Option<Term> {
         match *self {

@@ -40,6 +40,8 @@ pub(crate) mod pairs;
 pub(crate) mod parse;
 mod scene;
 mod states;
+#[cfg(not(target_family = "wasm"))]
+mod step_path;
 mod stream;
 mod subject;
 mod text;
@@ -67,6 +69,8 @@ pub use inspection::{Inspection, LogChange, Progress, Role, SavedState};
 pub use invocation::{Answer, Assignment, Invocation, Stage, Submitted, Transfer};
 pub use scene::{Condition, Scene, ServerState, ShownState};
 pub(crate) use states::state_line;
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use step_path::StepPath;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use stream::Listening;
 pub use stream::{Trace, Wants};

@@ -13,7 +13,7 @@ use std::sync::LazyLock;
 use sources::{Kind, Mention, Sources, module_of};
 
 /// The layer of every module. Modules in the same layer do not import from each other.
-const LAYERS: [(&str, u32); 28] = [
+const LAYERS: [(&str, u32); 29] = [
     ("base", 0),
     ("owned", 0),
     ("trace", 1),
@@ -31,6 +31,7 @@ const LAYERS: [(&str, u32); 28] = [
     ("sandbox", 7),
     ("sources", 7),
     ("golang", 8),
+    ("probes", 8),
     ("runner", 8),
     ("wasm", 8),
     ("diagnosis", 9),
@@ -59,6 +60,7 @@ const WITHOUT_CIRCLES: &[&str] = &[
     "cluster/faults.rs",
     "fact/",
     "gate/",
+    "probes/",
     "memory/",
     "oracle/measured.rs",
     "oracle/shown.rs",

@@ -13,7 +13,6 @@ use clap::{Parser, Subcommand, ValueEnum};
 pub(super) use self::{campaign::*, others::*, results::*, run::*, traces::*};
 use super::version;
 use crate::workflow::grade_options::GradeArgs;
-#[cfg(feature = "go")]
 pub(super) use questions::CodeSubject;
 
 /// Exit codes, shown below every help text.

@@ -8,7 +8,7 @@ const OF_TRACE: [&str; 9] =
     ["field", "until", "states", "prints", "columns", "only", "ignore", "client", "check_determinism"];
 
 #[derive(clap::Args)]
-#[command(next_help_heading = "Questions about a lab in Go (--server and --to choose another place than the problem)")]
+#[command(next_help_heading = "Questions about your code (--server and --to choose another place than the problem)")]
 #[command(group = clap::ArgGroup::new("question").args(["writes", "code", "line", "goroutines"]).conflicts_with_all(OF_TRACE))]
 pub(in crate::cli) struct QuestionArgs {
     /// Who wrote this? Show the last changes of a field, such as `rf.nextIndex[0]` or `kv.data`.
@@ -35,8 +35,8 @@ pub(in crate::cli) struct QuestionArgs {
     #[arg(long = "if", value_name = "CONDITION", requires = "line", conflicts_with_all = ["writes", "code"])]
     pub(in crate::cli) condition: Option<String>,
 
-    /// Who waits? Show where each goroutine is, what it waits for, and since when.
-    #[arg(long, conflicts_with_all = ["from", "sender", "eval", "condition"])]
+    /// Who waits? Show where each goroutine or task is, what it waits for, and since when.
+    #[arg(long, visible_alias = "tasks", conflicts_with_all = ["from", "sender", "eval", "condition"])]
     pub(in crate::cli) goroutines: bool,
 }
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use super::inquiry::{FOR_EVER, Inquiry, Spot, scope};
-use crate::base::{Instant, ServerId};
+use crate::base::{Instant, ServerId, SourcePlace};
 use crate::cli::args::{CodeSubject, ReplayArgs};
 use crate::cli::single_run::SingleRun;
 use crate::debugger::{Cause, Question, Record, Selection, Topic, Turn, Window};
@@ -82,7 +82,7 @@ pub(super) fn answer<'a>(
     subject: Option<&CodeSubject>,
     screen: Screen<'_>,
 ) -> Result<(Inquiry<'a>, String), Failed> {
-    let probed = single.subject.probed(&single.test, None)?;
+    let probed = single.subject.probed(&single.test)?;
     let at = match subject {
         Some(CodeSubject::Message { name, number }) => {
             let flight = Rc::new(RefCell::new(Flight { number: *number, ..Flight::default() }));
@@ -116,7 +116,7 @@ fn of_instant(
     if !chosen.is_empty() && !spot.servers.iter().any(|server| chosen.contains(server)) {
         spot.place = None;
     }
-    let place = spot.statement(&inquiry.probed);
+    let place = spot.statement(&*inquiry.probed);
     let place = place.as_ref();
     let mut record = record_around(inquiry, chosen, &[spot.at]);
     let servers = if chosen.is_empty() { &spot.servers } else { chosen };
@@ -132,8 +132,12 @@ fn of_instant(
         return Ok(format!("no statement ran {}\n", scope(&whole)));
     }
     let missed = place.filter(|_| selection.focus.is_none()).map(|missed| &missed.place);
-    let hint = missed.map(|place| format!("this step lacks the report's line: see --line {}", screen.place(place)));
+    let hint = missed.map(|place| format!("this step lacks the report's line{}", see_line(place, screen)));
     Ok(with_footer(&selection, hint.or_else(|| next_question(&selection, screen)), screen))
+}
+
+fn see_line(place: &SourcePlace, screen: Screen<'_>) -> String {
+    screen.terms.choose(String::new(), format!(": see --line {}", screen.place(place)))
 }
 
 /// Says what the statements around the report's line leave open.
@@ -145,7 +149,7 @@ fn next_question(selection: &Selection<'_>, screen: Screen<'_>) -> Option<String
         !other.context.has_goroutine_of(&turn.context) && other.rows.iter().any(|row| row.place == *place)
     };
     if selection.turns.iter().any(|(other, _)| has_run_it(other)) {
-        return Some(format!("other goroutines ran the line, too: see --line {}", screen.place(place)));
+        return Some(format!("other {}s ran the line, too{}", screen.task(), see_line(place, screen)));
     }
     let Cause::Reply(message) = turn.context.cause? else { return None };
     Some(format!("--code {}#{} --sender adds the request", message.name.escape_debug(), message.number))
@@ -195,21 +199,25 @@ fn with_footer(selection: &Selection<'_>, hint: Option<String>, screen: Screen<'
     if footer.is_empty() { text } else { format!("{text}{}\n", footer.join("; ")) }
 }
 
-/// Returns the code of the last steps before a finding and before its wrong step.
-pub(in crate::cli) fn near_failure(
+pub(super) fn near_failure(
     single: &SingleRun,
     finding: &Finding,
     diagnosis: &Diagnosis,
 ) -> Result<Vec<StepCode>, Failed> {
     let Some(spot) = Spot::of(finding, diagnosis) else { return Ok(vec![]) };
-    let mut inquiry = Inquiry::begin(single, single.subject.probed(&single.test, None)?, None);
+    let mut inquiry = Inquiry::begin(single, single.subject.probed(&single.test)?, None);
     let instants = [spot.at, finding.at.unwrap_or(spot.at)];
     let record = record_around(&mut inquiry, &[], &instants);
     if !inquiry.is_same_run() {
         return Err(Failed::trouble("recording the statements has changed the run"));
     }
-    let screen = Screen { listing: &single.listing, width: DRAWN_SIZE.0, rows: DRAWN_SIZE.1 };
-    let place = spot.statement(&inquiry.probed);
+    let screen = Screen {
+        terms: &single.config.factory.terms(),
+        listing: &single.listing,
+        width: DRAWN_SIZE.0,
+        rows: DRAWN_SIZE.1,
+    };
+    let place = spot.statement(&*inquiry.probed);
     let mut steps: Vec<StepCode> = Vec::new();
     for at in instants {
         let eventful =

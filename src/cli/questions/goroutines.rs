@@ -1,14 +1,14 @@
-//! `--goroutines`. It needs no probes.
+//! `--goroutines`. In Go, it needs no probes.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use super::inquiry::{exit_of, play, problems_of};
+use super::inquiry::{exit_of, original_digest, play, problems_of};
 use crate::base::Instant;
 use crate::cli::args::ReplayArgs;
 use crate::cli::single_run::SingleRun;
+use crate::diagnosis::play_with_acts;
 use crate::report::debugger::Screen;
-use crate::runner::internal::play_until;
 use crate::trace::internal::{Event, Sink};
 use crate::workflow::error::{Exit, Failed};
 
@@ -29,6 +29,11 @@ pub(super) fn answer(args: &ReplayArgs, single: &SingleRun, screen: Screen<'_>) 
     }
     let run = play(single, &single.config, None);
     single.warn_if_changed(&run);
+    if original_digest(&run) != run.digest {
+        crate::workflow::output::warning(
+            "recording the statements has changed the run, so the answer may not fit the report",
+        );
+    }
     let (mut servers, mut at) = (args.view.server.clone(), args.view.to.or(args.until));
     if (at.is_none() || servers.is_empty())
         && let Some((finding, diagnosis)) = problems_of(single, &run).into_iter().next()
@@ -41,7 +46,8 @@ pub(super) fn answer(args: &ReplayArgs, single: &SingleRun, screen: Screen<'_>) 
     let at =
         at.ok_or_else(|| Failed::usage("this run has no problem; name a time of its trace, such as `--to 1.5`"))?;
     let sink = Rc::new(RefCell::new(WithStacks));
-    let (stopped, mut state) = play_until(&single.test, &single.config, single.seed, at, sink, Default::default());
+    let (stopped, mut state) =
+        play_with_acts(&single.test, &single.config, &single.listing, single.seed, at, sink, Default::default());
     state.goroutines.retain(|one| servers.is_empty() || one.server.is_some_and(|life| servers.contains(&life.server)));
     let text = screen.goroutines(&state.goroutines, Instant::START + stopped.figures.virtual_time);
     Ok((exit_of(single, run), text))

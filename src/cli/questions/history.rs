@@ -1,11 +1,10 @@
-//! `--writes` and `--line`.
+//! `--writes`.
 
 use super::choices;
 use super::inquiry::{Inquiry, scope};
 use crate::cli::args::ReplayArgs;
 use crate::cli::single_run::SingleRun;
-use crate::debugger::{Question, Topic, Window};
-use crate::golang::debugger::LineProbe;
+use crate::debugger::{Question, Topic};
 use crate::report::debugger::Screen;
 use crate::workflow::error::Failed;
 
@@ -14,12 +13,16 @@ pub(super) fn changes<'a>(
     single: &'a SingleRun,
     screen: Screen<'_>,
 ) -> Result<(Inquiry<'a>, String), Failed> {
-    let probed = single.subject.probed(&single.test, None)?;
+    let probed = single.subject.probed(&single.test)?;
     let mut fields = Vec::new();
     for text in args.question.writes.iter().chain(&args.field) {
         fields.push(probed.field(text).ok_or_else(|| {
             Failed::usage(format!(
-                "`{text}` is no field such as `rf.log[3].Term`; for an expression, use --line with --eval"
+                "`{text}` is no field such as {}",
+                screen.terms.choose(
+                    "`next_index[1]`; for an expression, use a print",
+                    "`rf.log[3].Term`; for an expression, use --line with --eval"
+                )
             ))
         })?);
     }
@@ -33,34 +36,4 @@ pub(super) fn changes<'a>(
     record.changes.drain(..earlier);
     record.is_cut &= earlier == 0;
     Ok((inquiry, screen.changes(&record, next.first(), &fields, &scope(&window))))
-}
-
-pub(super) fn visits<'a>(
-    args: &ReplayArgs,
-    single: &'a SingleRun,
-    line: &str,
-    screen: Screen<'_>,
-) -> Result<(Inquiry<'a>, String), Failed> {
-    let place = choices::line(line, &single.listing)?;
-    let probe = LineProbe {
-        file: place.file.to_string(),
-        line: place.line,
-        expressions: args.question.eval.clone(),
-        condition: args.question.condition.clone().unwrap_or_default(),
-    };
-    let probed = single.subject.probed(&single.test, Some(&probe))?;
-    if let Some(refusal) = probed.refusal() {
-        return Err(choices::refused(refusal, &place));
-    }
-    let mut inquiry = Inquiry::begin(single, probed, None);
-    let mut window = inquiry.window(args);
-    let question =
-        |window: &Window| Question { topic: Topic::Visits, windows: vec![window.clone()], wants_all: args.all };
-    let mut record = inquiry.ask(question(&window));
-    // The line can belong to the other side of a message.
-    if record.visits.is_empty() && window.servers != args.view.server {
-        window.servers.clear();
-        record = inquiry.ask(question(&window));
-    }
-    Ok((inquiry, screen.visits(&record, &place, &scope(&window))))
 }

@@ -14,6 +14,7 @@ use crate::trace::internal::Sink;
 use crate::verdict::Verdict;
 use crate::workflow::campaign::locate::summary_of;
 use crate::workflow::campaign::probed::Probed;
+use crate::workflow::campaign::probed_crate::order;
 use crate::workflow::error::Exit;
 use crate::workflow::output;
 
@@ -21,7 +22,7 @@ pub(super) const FOR_EVER: Instant = Instant::from_micros(u64::MAX);
 
 pub(super) struct Inquiry<'a> {
     single: &'a SingleRun,
-    pub(super) probed: Probed,
+    pub(super) probed: Box<dyn Probed>,
     /// The first play, and the digest of the second one.
     run: Run,
     second: Option<Digest>,
@@ -55,7 +56,7 @@ impl Spot {
     }
 
     /// Returns the beginning of the statement around its line.
-    pub(super) fn statement(&self, probed: &Probed) -> Option<Reported> {
+    pub(super) fn statement(&self, probed: &dyn Probed) -> Option<Reported> {
         let line = self.place.as_ref()?;
         Some(Reported { place: probed.statement_at(&line.place)?.clone(), ..*line })
     }
@@ -85,9 +86,18 @@ pub(super) fn exit_of(single: &SingleRun, run: Run) -> Exit {
     Exit::of(Verdict::of_runs(&summary_of(&single.result(run))).status)
 }
 
+/// In Rust, even the first play has a program with probes.
+pub(super) fn original_digest(first: &Run) -> Digest {
+    order().map_or(first.digest, |order| Digest::from_bits(order.digest))
+}
+
 impl<'a> Inquiry<'a> {
     /// Plays the run with the usual program.
-    pub(super) fn begin(single: &'a SingleRun, probed: Probed, sink: Option<Rc<RefCell<dyn Sink>>>) -> Inquiry<'a> {
+    pub(super) fn begin(
+        single: &'a SingleRun,
+        probed: Box<dyn Probed>,
+        sink: Option<Rc<RefCell<dyn Sink>>>,
+    ) -> Inquiry<'a> {
         let run = play(single, &probed.first_play(&single.config), sink);
         Inquiry { single, probed, run, second: None }
     }
@@ -117,18 +127,19 @@ impl<'a> Inquiry<'a> {
 
     /// Plays the run with probes.
     pub(super) fn ask(&mut self, question: Question) -> Record {
-        let config = self.probed.second_play(&self.single.config, question);
-        self.second = Some(play(self.single, &config, None).digest);
-        self.probed.take_record()
+        let config = self.single.config.clone().with_step_watch(None);
+        let (run, record) = self.probed.second_play(&config, question, &|config, sink| play(self.single, config, sink));
+        self.second = Some(run.digest);
+        record
     }
 
     pub(super) fn is_same_run(&self) -> bool {
-        self.second == Some(self.run.digest)
+        self.second == Some(original_digest(&self.run))
     }
 
     /// Says whether the answer is about the right run, and returns the exit code of that run.
     pub(super) fn conclude(self, has_expressions: bool) -> Exit {
-        let (digest, second) = (self.run.digest, self.second.unwrap_or(Digest::EMPTY));
+        let (digest, second) = (original_digest(&self.run), self.second.unwrap_or(Digest::EMPTY));
         self.single.warn_if_changed(&self.run);
         if self.is_same_run() {
             output::say(&format!("recording has not changed the run (digest {digest})"));

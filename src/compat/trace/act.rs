@@ -127,7 +127,7 @@ impl View for (Stack, Heard) {
 }
 
 view!(Act same: ; viewed: effect, stack, history;);
-view!(History same: waiter, heard; viewed: started, woke, read_turn, read_log, stale_source; others: goroutine = None;);
+view!(History same: waiter, heard; viewed: started, woke, read_turn, read_log, stale_source; others: goroutine = None, is_unconfirmed = false;);
 
 /// Converts an effect from one of the two enums to the other, and its stacks with `$convert`.
 macro_rules! convert {

@@ -25,6 +25,14 @@ pub(super) fn saves(step: &Arc<Step>, variable: Variable, group: &Group) -> Opti
     if step.boots() || !has_changed || is_saved(step, variable) {
         return None;
     }
+    if step.accesses.is_empty() && step.outputs.has_saved {
+        let what = format!(
+            "changed {}, but the state that it saved in this step does not have the new value",
+            group.name(variable)
+        );
+        let wrong = WrongStep::doubtful(step, Duty::Save, what).spoiling([Datum::Saved(step.server.server, variable)]);
+        return Some(wrong.until(move |later| later.outputs.has_saved && !is_missing_from_bytes(later, variable)));
+    }
     let wrong = WrongStep::certain(
         step,
         Duty::Save,
@@ -37,18 +45,28 @@ pub(super) fn saves(step: &Arc<Step>, variable: Variable, group: &Group) -> Opti
 
 fn is_saved(step: &Step, variable: Variable) -> bool {
     let last_change = step.statements.iter().rposition(|statement| statement.changed(variable).is_some());
+    // If raftlab sees no statements, a change that the saved bytes lack can have come after the save.
+    if step.accesses.is_empty() && differ(&step.before, &step.after, variable) && is_missing_from_bytes(step, variable)
+    {
+        return false;
+    }
     step.outputs.has_saved && last_change <= step.statements.iter().rposition(Statement::saves)
 }
 
+fn is_missing_from_bytes(step: &Step, variable: Variable) -> bool {
+    let Some((saved, last_index)) = step.outputs.saved else { return false };
+    match variable {
+        Term => saved.current_term != step.after.term,
+        Vote => step.after.vote.is_some_and(|vote| vote != saved.voted_for),
+        Base => step.after.base().is_some_and(|base| base != saved.base_index),
+        _ => last_index.zip(step.after.last_index()).is_some_and(|(saved, own)| saved != own),
+    }
+}
+
 pub(super) fn saves_all(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
-    let (saved, last_index) = step.outputs.saved?;
-    let differs = [
-        (Term, saved.current_term != step.after.term),
-        (Vote, step.after.vote.is_some_and(|vote| vote != saved.voted_for)),
-        (Base, step.after.base().is_some_and(|base| base != saved.base_index)),
-        (Log, last_index.zip(step.after.last_index()).is_some_and(|(saved, own)| saved != own)),
-    ];
-    let (variable, _) = differs.into_iter().find(|(variable, differs)| *differs && is_saved(step, *variable))?;
+    let variable = [Term, Vote, Base, Log]
+        .into_iter()
+        .find(|variable| is_missing_from_bytes(step, *variable) && is_saved(step, *variable))?;
     let what = format!("saved its state, but the saved bytes do not have its value of {}", group.name(variable));
     // Without one value, the others are often decoded wrongly, too.
     let wrong = WrongStep::doubtful(step, Duty::SaveAll, what)

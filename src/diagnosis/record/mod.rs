@@ -4,7 +4,9 @@
 //! |---|---|
 //! | `step` | What is known about a step |
 //! | `server` | Collects the events of one server |
+//! | `confirm` | Which writes in Rust have changed a variable |
 
+mod confirm;
 mod server;
 mod step;
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use rustc_hash::FxBuildHasher;
 
+use super::confirm::confirm_writes;
 use super::step::{Accepted, Delivery, Input, Outputs, Rpc, Shown, State, Statement, Step};
 use crate::base::{Command, Incarnation, Index, Instant};
 use crate::oracle::TermRuns;
@@ -68,6 +69,7 @@ impl Server {
             statements: vec![],
             accesses: vec![],
             restore: vec![],
+            began: None,
             is_whole: false,
         });
         step.end = at;
@@ -82,7 +84,9 @@ impl Server {
             self.last = Arc::new(state);
         }
         self.unanswered = 0;
-        Some(Step { after: self.last.clone(), is_whole, ..step })
+        let mut step = Step { after: self.last.clone(), is_whole, ..step };
+        confirm_writes(&mut step);
+        Some(step)
     }
 
     fn readable_state(&self) -> State {
@@ -172,12 +176,19 @@ impl Server {
                 self.is_behind = false;
             }
             // No inspection reports a change of this variable alone.
-            Effect::Writes { variable: Variable::Applied, values: [_, after] } => self.now.applied = after,
+            Effect::Writes { variable: Variable::Applied, values: [before, after] }
+                if !act.history.is_unconfirmed || before == self.now.applied =>
+            {
+                self.now.applied = after
+            }
             _ => {}
         }
-        let Step { server, statements, accesses, restore, .. } = self.step(at);
+        let Step { server, statements, accesses, restore, began, .. } = self.step(at);
         match &act.effect {
             Effect::Runs(path) if accesses.len() < CAPACITY => {
+                if began.is_none() {
+                    *began = act.stack.first().cloned();
+                }
                 for access in path.iter() {
                     match access.usage {
                         Usage::Returns => {}

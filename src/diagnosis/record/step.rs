@@ -210,6 +210,8 @@ pub(in crate::diagnosis) struct Step {
     pub(in crate::diagnosis) accesses: Vec<Access>,
     /// The calls of `Decode` during `Make`, and its later writes to the persistent variables.
     pub(in crate::diagnosis) restore: Vec<Access>,
+    /// In Rust, the `.await` at which its first task has gone on, or where that was spawned.
+    pub(in crate::diagnosis) began: Option<SourcePlace>,
     /// Whether it has ended by itself, and not through a crash, the end of the run or a long wait.
     pub(in crate::diagnosis) is_whole: bool,
 }

@@ -19,8 +19,7 @@ use crate::base::{Index, SourcePlace};
 use crate::golang::inspect::{Facts, Glass, Watched, Whereabouts};
 use crate::golang::memory::word;
 use crate::trace::internal::{
-    self as trace, Access, Act, Argument, Blocked, CrossingKind, Effect, Heard, History, ReplyDescription, Usage,
-    Variable, Work,
+    self as trace, Access, Act, Argument, Blocked, CrossingKind, Effect, Heard, History, Usage, Variable, Work,
 };
 
 /// Number of hooks within which a write has happened. An assignment to a map reads its key first.
@@ -166,7 +165,7 @@ impl Journal {
         };
         self.glass.layout.iter().for_each(|layout| layout.watch(memory, &self.at, &mut self.watched[0]));
         for access in std::mem::take(&mut self.restore).finish(memory, read) {
-            self.path.add(access);
+            self.path.step.add(access);
         }
     }
 
@@ -260,7 +259,7 @@ impl Journal {
     ) {
         let address = stack.argument(0);
         let was_zero = stack.is_zero_byte(address);
-        self.path.add(Access { address, size, was_zero, ..self.access(stack, places, usage, variable) });
+        self.path.step.add(Access { address, size, was_zero, ..self.access(stack, places, usage, variable) });
     }
 
     fn access(&self, stack: Stack<'_>, places: &trace::Stack, usage: Usage, variable: Option<Variable>) -> Access {
@@ -307,7 +306,7 @@ impl Journal {
 
     /// Adds the statements that have run since the last call to the acts.
     pub(in crate::golang) fn end_path(&mut self) {
-        self.acts.push(self.path.take());
+        self.acts.push(self.path.step.take());
     }
 
     /// Notes whether a write stores what a reply of an earlier term has said, or updates such a value.
@@ -414,7 +413,9 @@ impl Journal {
     /// Notes that a goroutine cannot go on, for whatever reason.
     pub(super) fn blocks(&mut self, stack: Stack<'_>, blocked: Blocked, symbols: &Symbols) {
         let (places, now) = (self.places(stack, symbols), blocked.since);
-        self.path.add(Access { blocked: Some(Arc::new(blocked)), ..self.access(stack, &places, Usage::Waits, None) });
+        self.path
+            .step
+            .add(Access { blocked: Some(Arc::new(blocked)), ..self.access(stack, &places, Usage::Waits, None) });
         self.waits.blocks(stack.goroutine, places, now);
     }
 
@@ -447,11 +448,7 @@ impl Journal {
         fields: &[(Argument, u32)],
     ) {
         self.path.arrive(fields.iter().map(|(_, address)| *address));
-        let approves = matches!(
-            facts.reply(),
-            ReplyDescription::RequestVote { vote_granted: true, .. }
-                | ReplyDescription::AppendEntries { success: true, .. }
-        );
+        let approves = facts.reply().approves();
         self.heard = match call {
             Some(call) => self.calls.remove(&call).map(|request| Heard { approves, ..request }),
             None => Some(Heard { is_reply: false, kind: facts.kind(), term: facts.term(), approves: false }),
@@ -503,7 +500,7 @@ impl Journal {
     pub(in crate::golang) fn applies(&mut self, goroutine: Id, index: Index) {
         self.interfaces.takes(goroutine);
         let taker = self.goroutines.entry(goroutine).or_default();
-        taker.work = self.path.has_room().then_some(Work::Entry(index));
+        taker.work = self.path.step.has_room().then_some(Work::Entry(index));
         let taken = taker.mark.clone();
         let (stack, history) = self.offers.pop_front().unwrap_or_default();
         self.acts.push(Act { effect: Effect::Applies(taken), stack, history });

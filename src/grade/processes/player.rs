@@ -190,7 +190,13 @@ fn work(
 /// Searches the source lines behind the outcome of a run.
 fn lines(attempt: &PreparedRun<'_>, test: &Arc<Test>, run: &Run, listing: &Listing) -> Option<Diagnosis> {
     // The main thread watches the steps, so this needs no patience of its own.
-    let locator = Diagnoser { config: attempt.config, listing, patience: Duration::MAX, pulse: Some(&attempt.pulse) };
+    let locator = Diagnoser {
+        config: attempt.config,
+        listing,
+        patience: Duration::MAX,
+        pulse: Some(&attempt.pulse),
+        probed: None,
+    };
     locator.findings(test, attempt.seed, run, &[run.outcome.finding()?], &|| false).pop()
 }
 

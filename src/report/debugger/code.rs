@@ -71,7 +71,8 @@ impl Screen<'_> {
         let started = context.origin.as_ref().map(|origin| {
             let cause = origin.cause.filter(|_| got.is_none()).map(|cause| format!(", for {}", cause_text(cause)));
             format!(
-                "goroutine started at {} by {}{}",
+                "{} started at {} by {}{}",
+                self.task(),
                 origin.at,
                 self.place_in_function(&origin.place),
                 cause.unwrap_or_default()
@@ -84,6 +85,7 @@ impl Screen<'_> {
             let sent = turn.sent.map(|sent| format!("sends {}#{}", sent.name, sent.number));
             let what = match (pause, sent) {
                 (Pause::Stall, Some(sent)) => format!("loses the processor, and then {sent}"),
+                (Pause::Request, sent) => sent.unwrap_or_else(|| "sends a request".to_owned()),
                 (_, Some(sent)) => format!("{sent}, and waits for the reply"),
                 (Pause::Stall, None) => "loses the processor".to_owned(),
                 (Pause::Lock, None) => "waits for the lock".to_owned(),
@@ -105,6 +107,11 @@ impl Screen<'_> {
             RowKind::Rounds(rounds) => format!("({} like those above)", count(rounds, "more round")),
             RowKind::Cut => "(too many statements; the rest is not recorded)".to_owned(),
             RowKind::Function if source.starts_with("func ") => format!("func {}", self.function(&row.place)),
+            RowKind::Function
+                if source.split(' ').any(|word| word == "fn") && *self.terms == crate::fact::Terms::Rust =>
+            {
+                format!("fn {}", self.function(&row.place))
+            }
             _ => line(source),
         };
         let head = format!("{} {:margin$}  {indent}{code}", if *is_focus { '>' } else { ' ' }, self.place(&row.place));

@@ -29,12 +29,12 @@ impl Screen<'_> {
             let owner = own[0][0].server.map_or("the clerks".to_owned(), |server| server.to_string());
             rows.push(format!(
                 "{} of {owner} at {at}",
-                count(own.iter().map(|group| group.len() as u64).sum(), "goroutine")
+                count(own.iter().map(|group| group.len() as u64).sum(), self.task())
             ));
             rows.extend(own.iter().flat_map(|group| self.wait(group[0], group.len())));
         }
         if rows.is_empty() {
-            rows.push(format!("no goroutine of yours waits there at {at}; the server may be down"));
+            rows.push(format!("no {} of yours waits there at {at}; the server may be down", self.task()));
         }
         if rows.len() > self.rows {
             rows.truncate(self.rows - 1);

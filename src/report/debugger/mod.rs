@@ -15,11 +15,13 @@ mod outline;
 use super::plain::plain;
 use crate::base::SourcePlace;
 use crate::debugger::{Cause, Context};
+use crate::fact::Terms;
 use crate::sources::Listing;
 
 /// The room for an answer.
 #[derive(Clone, Copy)]
 pub(crate) struct Screen<'a> {
+    pub(crate) terms: &'a Terms,
     pub(crate) listing: &'a Listing,
     pub(crate) width: usize,
     /// `usize::MAX` if there is no limit.
@@ -27,6 +29,10 @@ pub(crate) struct Screen<'a> {
 }
 
 impl Screen<'_> {
+    pub(crate) fn task(&self) -> &'static str {
+        self.terms.choose("task", "goroutine")
+    }
+
     fn is_limited(&self) -> bool {
         self.rows < usize::MAX
     }

@@ -82,8 +82,7 @@ pub struct Diagram {
 }
 
 /// The statements that a server has run in one step near the failure.
-#[cfg(feature = "go")]
-#[derive(serde::Serialize)]
+#[derive(serde::Serialize, serde::Deserialize)]
 pub(crate) struct StepCode {
     pub(crate) server: usize,
     pub(crate) began: Instant,
@@ -152,7 +151,6 @@ impl Diagram {
         Diagram { about: self.about.showing(problem, block), ..self }
     }
 
-    #[cfg(feature = "go")]
     pub(crate) fn with_code(self, steps: &[StepCode]) -> Diagram {
         Diagram { code: serde_json::to_string(steps).expect("steps have only text and numbers"), ..self }
     }

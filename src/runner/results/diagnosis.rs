@@ -39,6 +39,8 @@ pub(crate) struct Diagnosis {
     /// Whether a wrong message from Raft to the service has reached the finding.
     pub(crate) follows_delivery: bool,
     pub(crate) search: Search,
+    /// Why the copy of a crate with probes has not explained the run.
+    pub(crate) without_probes: Option<String>,
     /// What the servers did last. Only the campaigns of earlier releases have these.
     pub(crate) last_steps: Vec<Location>,
 }
@@ -111,6 +113,7 @@ impl Diagnosis {
         hint: None,
         follows_delivery: false,
         search: Search::Complete,
+        without_probes: None,
         last_steps: Vec::new(),
     };
 
@@ -194,6 +197,8 @@ struct Stored {
     unwritten: Option<Piece>,
     #[serde(default, skip_serializing_if = "Search::is_complete")]
     search: Search,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    without_probes: Option<String>,
 }
 
 impl From<Diagnosis> for Stored {
@@ -201,8 +206,19 @@ impl From<Diagnosis> for Stored {
         let notes = diagnosis.why();
         let story = Some(diagnosis.story.len()).filter(|lines| *lines > 0);
         let is_certain = diagnosis.is_proven();
-        let Diagnosis { step, unwritten, locations, server, field, hint, follows_delivery, search, last_steps, .. } =
-            diagnosis;
+        let Diagnosis {
+            step,
+            unwritten,
+            locations,
+            server,
+            field,
+            hint,
+            follows_delivery,
+            search,
+            without_probes,
+            last_steps,
+            ..
+        } = diagnosis;
         let duty = step.as_ref().map(|step| step.duty.name().to_owned());
         let values = step.map(|step| step.values).unwrap_or_default();
         Stored {
@@ -219,6 +235,7 @@ impl From<Diagnosis> for Stored {
             hint,
             unwritten,
             search,
+            without_probes,
         }
     }
 }
@@ -239,6 +256,7 @@ impl From<Stored> for Diagnosis {
             hint,
             unwritten,
             search,
+            without_probes,
         } = stored;
         let story = notes.split_off(notes.len().saturating_sub(story.unwrap_or(0)));
         let mut step = None;
@@ -262,6 +280,7 @@ impl From<Stored> for Diagnosis {
             hint,
             follows_delivery,
             search,
+            without_probes,
             last_steps,
         }
         .cleaned()
@@ -317,7 +336,7 @@ impl Locations {
         self.diagnosis(seed, finding).is_some_and(|diagnosis| diagnosis.search != Search::GivenUp)
     }
 
-    /// Keeps the result of a search, even if it has no locations.
+    /// Keeps the result of a search, without_probes, even if it has no locations.
     pub(crate) fn add_diagnosis(&mut self, seed: Seed, finding: &Finding, diagnosis: Diagnosis) {
         self.0.insert(Key::of(seed, finding), diagnosis.cleaned());
     }

@@ -21,7 +21,7 @@ pub struct RunConfig {
     /// Whether a run ends at a storm of requests or goroutines, although its test might still pass.
     pub(super) ends_storms: bool,
     /// The same for a run in which nothing has been new for a long time.
-    pub(super) ends_hangs: bool,
+    pub(crate) ends_hangs: bool,
     /// Compares the steps of some runs with Raft's duties.
     pub(super) step_watch: Option<MakeStepWatch>,
     /// The runs that the sampled rules judge in addition to their sample, because they have broken one before.

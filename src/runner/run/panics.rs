@@ -47,6 +47,7 @@ const MESSAGE_MAX: usize = 4_000;
 
 thread_local! {
     static CATCHING: Cell<bool> = const { Cell::new(false) };
+    static WANTS_BACKTRACE: Cell<bool> = const { Cell::new(false) };
     static CAUGHT: RefCell<Option<Panic>> = const { RefCell::new(None) };
 }
 
@@ -58,6 +59,20 @@ pub(in crate::runner) fn catch<T>(code: impl FnOnce() -> T) -> Result<T, Panic> 
     let result = panic::catch_unwind(AssertUnwindSafe(code));
     CATCHING.set(nested);
     result.map_err(|_| CAUGHT.take().unwrap_or_else(unknown))
+}
+
+/// Lets the panics of native code in `play` have their callers, if that `is_wanted`. Finding their lines takes longer than most runs.
+pub(crate) fn with_backtraces<T>(is_wanted: bool, play: impl FnOnce() -> T) -> T {
+    WANTS_BACKTRACE.set(is_wanted);
+    let result = play();
+    WANTS_BACKTRACE.set(false);
+    result
+}
+
+/// Stable Rust only gives the frames of a backtrace as text.
+fn backtrace() -> Box<[SourcePlace]> {
+    let text = format!("{}", std::backtrace::Backtrace::force_capture());
+    text.lines().filter_map(|line| line.trim_start().strip_prefix("at ")).map(SourcePlace::parse).collect()
 }
 
 fn unknown() -> Panic {
@@ -101,7 +116,8 @@ fn describe(info: &PanicHookInfo<'_>) -> Panic {
     let text = payload.downcast_ref::<&str>().copied().or_else(|| payload.downcast_ref::<String>().map(String::as_str));
     let message = shortened(text.unwrap_or("a panic whose message is no text"));
     let place = info.location().map_or_else(|| "an unknown place".to_owned(), crate::sim::shown_location);
-    Panic { message, place, is_out_of_memory: payload.is::<OutOfMemory>(), ..Panic::default() }
+    let callers = if WANTS_BACKTRACE.get() { backtrace() } else { Box::default() };
+    Panic { message, place, callers, is_out_of_memory: payload.is::<OutOfMemory>(), ..Panic::default() }
 }
 
 /// Removes control characters and shortens a message. An implementation can panic with any text of any length.

@@ -71,7 +71,7 @@ pub(crate) struct FinalState {
     pub(crate) goroutines: Vec<Parked>,
     /// The identities of the groups, in the order of their servers' numbers.
     pub(crate) gids: Vec<Gid>,
-    /// If a server in Go has panicked, the calls that have led there, the innermost first.
+    /// If a server has panicked, the calls that have led there, the innermost first.
     pub(crate) callers: Box<[SourcePlace]>,
 }
 

@@ -76,11 +76,13 @@ pub(super) fn verify_fix(plan: &Plan, tracker: &mut Tracker, place: usize, is_in
         tracker.note_unverified(place);
         return;
     }
+    let probed = plan.subject.probed_crate(&plan.selection.options);
     let diagnoser = Diagnoser {
         config: &plan.config(),
         listing: &plan.subject.listing(),
         patience: plan.schedule.patience,
         pulse: None,
+        probed: probed.as_ref().map(|copy| copy as _),
     };
     if let Some(line) = diagnoser.line_of_same_step(test, entry.reported_seed(), &entry.name.diagnosis) {
         tracker.note_wrong_step(place, line);
@@ -110,7 +112,14 @@ fn lines_in_plan(plan: &Plan, examples: &[Example<'_>], interrupted: &AtomicBool
     let gives_up = || interrupted.load(Ordering::Relaxed) && noticed.get_or_init(Instant::now).elapsed() >= GRACE;
     let config = &plan.config();
     let listing = &plan.subject.listing();
-    let locator = Diagnoser { config, listing, patience: plan.schedule.patience, pulse: None };
+    let probed = plan.subject.probed_crate(&plan.selection.options);
+    let locator = Diagnoser {
+        config,
+        listing,
+        patience: plan.schedule.patience,
+        pulse: None,
+        probed: probed.as_ref().map(|copy| copy as _),
+    };
     let tests: Vec<Arc<Test>> = plan.selection.tests.iter().map(|planned| planned.test.clone()).collect();
     let Some(cache) = &plan.cache else { return lines_of(locator, &tests, examples, &gives_up) };
 
@@ -157,6 +166,8 @@ pub(crate) fn lines_of(
     }
     let search = |(result, findings): &(&RunResult, Vec<&Finding>)| {
         let Some(test) = tests.iter().find(|test| test.info == result.test) else { return vec![] };
+        // A warning alone is not worth the seconds that the copy needs to compile.
+        let locator = Diagnoser { probed: locator.probed.filter(|_| !result.run.outcome.passed()), ..locator };
         locator.findings(test, result.seed, &result.run, findings, gives_up)
     };
     let mut all = Locations::default();

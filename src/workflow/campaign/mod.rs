@@ -16,6 +16,7 @@
 //! | `again` | One of its problems, after the code has changed |
 //! | `locate` | The source lines of its findings |
 //! | `probed` | The programs that answer a question about one of its runs |
+//! | `probed_go`, `probed_crate` | These programs in Go, and the copy of a crate with probes |
 //! | `experiment` | Its failed tests of services, with the reference Raft |
 //! | `gate`, `against` | Its baseline; the runs of another commit as a baseline |
 //! | `old_program` | Builds that commit, and plays its runs |
@@ -38,8 +39,10 @@ pub(crate) mod memory;
 mod new_go;
 pub(crate) mod old_program;
 pub(crate) mod plan;
-#[cfg(feature = "go")]
 pub(crate) mod probed;
+pub(crate) mod probed_crate;
+#[cfg(feature = "go")]
+mod probed_go;
 pub(crate) mod results;
 pub(crate) mod revisit;
 mod round;

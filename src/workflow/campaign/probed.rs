@@ -1,65 +1,68 @@
-//! The two plays of a run that answer a question about it.
+//! The two plays of a run that answer a question about it, in either language.
 
-use std::sync::Arc;
+use std::cell::RefCell;
+use std::rc::Rc;
 
-use super::builds::Builds;
 use crate::base::SourcePlace;
-use crate::cluster::LabKind;
-use crate::debugger::{FieldPath, Question, Record};
-use crate::golang::Programs;
-use crate::golang::debugger::{LineProbe, Probes, Refusal, Session};
-use crate::lab::Test;
-use crate::runner::RunConfig;
-use crate::workflow::error::Failed;
+use crate::debugger::{FieldPath, Lookup, Part, Question, Record, Topic};
+use crate::probes::{Answers, Table, follow};
+use crate::runner::internal::{Run, RunConfig};
+use crate::trace::internal::Sink;
 
-pub(crate) struct Probed {
-    usual: Programs,
-    with_probes: Programs,
-    probes: Vec<(LabKind, Arc<Probes>)>,
-    session: Session,
+pub(crate) type Play<'a> = &'a dyn Fn(&RunConfig, Option<Rc<RefCell<dyn Sink>>>) -> Run;
+
+/// A solution with probes.
+pub(crate) trait Probed {
+    fn field(&self, text: &str) -> Option<FieldPath>;
+
+    /// Returns the first line of the statement around a place.
+    fn statement_at(&self, place: &SourcePlace) -> Option<&SourcePlace>;
+
+    /// Returns the configuration of the first play, which records nothing. It must be played exactly once.
+    fn first_play(&self, config: &RunConfig) -> RunConfig;
+
+    /// Plays the run with probes. It has the same events, but no findings about races.
+    fn second_play(&self, config: &RunConfig, question: Question, play: Play<'_>) -> (Run, Record);
 }
 
-impl Probed {
-    /// Compiles the programs of a test with a probe at one `line`, or else at every statement.
-    pub(super) fn build(
-        builds: &Builds,
-        usual: &Programs,
-        test: &Test,
-        line: Option<&LineProbe>,
-    ) -> Result<Probed, Failed> {
-        let with_probes = usual.detached(None);
-        let mut probes = Vec::new();
-        for part in test.lab().programs() {
-            probes.push((part, Arc::new(builds.load_with_probes(part, &with_probes, line)?)));
+/// In Rust, this process is the program with probes.
+impl Probed for &'static Table {
+    fn field(&self, text: &str) -> Option<FieldPath> {
+        let mut path = FieldPath::parse(text, &[])?;
+        for part in &mut path.parts {
+            if let Part::Field(name) = part
+                && let Some([_, own]) = self.fields.iter().find(|[known, _]| known == name)
+            {
+                name.clone_from(own);
+            }
         }
-        Ok(Probed { usual: usual.clone(), with_probes, probes, session: Session::default() })
+        Some(path)
     }
 
-    /// Says why the line has no probe, if so.
-    pub(crate) fn refusal(&self) -> Option<&Refusal> {
-        self.probes.iter().find_map(|(_, probes)| probes.refusal.as_ref())
+    fn statement_at(&self, place: &SourcePlace) -> Option<&SourcePlace> {
+        Table::statement_at(self, place)
     }
 
-    pub(crate) fn field(&self, text: &str) -> Option<FieldPath> {
-        FieldPath::parse(text, &Vec::from_iter(self.probes.iter().flat_map(|(_, probes)| &probes.roots)))
+    fn first_play(&self, config: &RunConfig) -> RunConfig {
+        config.clone()
     }
 
-    pub(crate) fn statement_at(&self, place: &SourcePlace) -> Option<&SourcePlace> {
-        self.probes.iter().find_map(|(_, probes)| probes.statement_at(place))
-    }
-
-    /// Returns the configuration of the first play. It must be played exactly once.
-    pub(crate) fn first_play(&self, config: &RunConfig) -> RunConfig {
-        config.with_factory(Arc::new(self.usual.detached(Some(&self.session))))
-    }
-
-    /// The same for the play with probes. It has the same events, but no findings about races or single steps.
-    pub(crate) fn second_play(&self, config: &RunConfig, question: Question) -> RunConfig {
-        self.session.ask(question, &self.probes);
-        config.with_factory(Arc::new(self.with_probes.detached(Some(&self.session)))).with_step_watch(None)
-    }
-
-    pub(crate) fn take_record(&self) -> Record {
-        self.session.take_record()
+    fn second_play(&self, config: &RunConfig, question: Question, play: Play<'_>) -> (Run, Record) {
+        let mut lookups = Vec::new();
+        if let Topic::Changes(paths) = &question.topic {
+            for (field, path) in paths.iter().enumerate() {
+                let name = path.last_field().unwrap_or_default().to_owned();
+                let all = Vec::from_iter(self.fields.iter().map(|[_, own]| own.clone()));
+                lookups.push(Lookup {
+                    field,
+                    is_found: all.contains(&name),
+                    is_unread: false,
+                    unknown: Some((name, all)),
+                });
+            }
+        }
+        let answers = Answers::new(question);
+        let run = follow(answers.clone(), |sink| play(config, Some(sink)));
+        (run, Record { lookups, ..answers.borrow_mut().take_record() })
     }
 }

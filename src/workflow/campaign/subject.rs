@@ -14,8 +14,10 @@ use super::builds::{Builds, name_of, origin_of};
 use super::deviations;
 #[cfg(feature = "go")]
 use super::go_version::choose;
-#[cfg(feature = "go")]
 use super::probed::Probed;
+use super::probed_crate::ProbedCrate;
+#[cfg(feature = "go")]
+use super::probed_go::ProbedGo;
 use super::solution::solution;
 use crate::base::Seed;
 use crate::cluster::library::Offer;
@@ -228,6 +230,9 @@ impl Subject {
         if let Some(programs) = &self.programs {
             return programs.listing();
         }
+        if let Some(table) = crate::probes::table() {
+            return table.listing.clone();
+        }
         self.package().map(|package| Listing::of_rust(&package.folder, package.sources())).unwrap_or_default()
     }
 
@@ -355,10 +360,29 @@ impl Subject {
     /// Returns the error for a question about an implementation whose statements raftlab cannot record.
     pub(crate) fn without_probes(&self) -> Failed {
         Failed::usage(format!(
-            "--field, --writes, --code, --line and --goroutines are for labs in Go, and are not available for {}. --states shows each change \
+            "--field, --writes, --code, --line and --goroutines are not available for {}. --states shows each change \
              of Raft's variables, and the trace has your own log lines",
-            if self.is_in_go() { "a library" } else { "Rust" }
+            if self.is_in_go() { "a library in Go" } else { "a program without its crate" }
         ))
+    }
+
+    pub(crate) fn can_have_probes(&self) -> bool {
+        crate::probes::table().is_some() || self.solution.as_ref().is_some_and(|solution| !solution.has_adapter())
+    }
+
+    /// Returns the copy of its crate with probes, unless this program is that copy. The `options` select its labs and rules.
+    pub(crate) fn probed_crate(&self, options: &[String]) -> Option<ProbedCrate> {
+        Some(ProbedCrate::new(self.package().filter(|_| crate::probes::table().is_none())?, options))
+    }
+
+    /// Returns what a test needs, with a probe at every statement.
+    #[cfg_attr(not(feature = "go"), allow(unused_variables, reason = "a program in Rust has all labs"))]
+    pub(crate) fn probed(&self, test: &Test) -> Result<Box<dyn Probed>, Failed> {
+        #[cfg(feature = "go")]
+        if self.is_in_go() {
+            return Ok(Box::new(self.probed_go(test, None)?));
+        }
+        Ok(Box::new(crate::probes::table().ok_or_else(|| self.without_probes())?))
     }
 
     /// Returns the error for a test of a service that the implementation does not have.
@@ -609,15 +633,11 @@ impl Subject {
     }
 
     /// Compiles the same with a probe at one `line`, or else at every statement.
-    pub(crate) fn probed(&self, test: &Test, line: Option<&LineProbe>) -> Result<Probed, Failed> {
+    pub(crate) fn probed_go(&self, test: &Test, line: Option<&LineProbe>) -> Result<ProbedGo, Failed> {
         match (&self.builds, &self.programs) {
-            (Some(builds), Some(programs)) if self.can_have_probes() => Probed::build(builds, programs, test, line),
+            (Some(builds), Some(programs)) if self.can_have_probes() => ProbedGo::build(builds, programs, test, line),
             _ => Err(self.without_probes()),
         }
-    }
-
-    pub(crate) fn can_have_probes(&self) -> bool {
-        self.solution.as_ref().is_some_and(|solution| !solution.has_adapter())
     }
 
     /// Returns what compiles the other labs during a campaign. It prints its notes above the `progress`.

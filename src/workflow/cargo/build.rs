@@ -2,12 +2,13 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
 
 use super::find::MANIFEST;
 use super::metadata::{Crate, cannot_start};
+use crate::base::SourcePlace;
 use crate::sources::cargo;
 use crate::workflow::error::Failed;
 use crate::workflow::folders::subfolders;
@@ -58,24 +59,10 @@ impl Crate {
         }
         let output = cargo.output().map_err(|error| cannot_start(&self.folder, &error))?;
 
-        let mut program = None;
-        let mut errors = String::new();
-        let mut has_run_compiler = false;
-        for line in String::from_utf8_lossy(&output.stdout).lines() {
-            // Macros of libraries can print anything.
-            let Ok(message) = serde_json::from_str::<Value>(line) else { continue };
-            has_run_compiler |= message["reason"] == "build-finished";
-            if let Some(path) = message["executable"].as_str() {
-                program = Some(PathBuf::from(path));
-            }
-            if message["message"]["level"] == "error" {
-                errors += message["message"]["rendered"].as_str().unwrap_or_default();
-            }
-        }
-        if let Some(program) = program.filter(|_| output.status.success()) {
+        let Outcome { program, errors, has_run_compiler, .. } = Outcome::of(&output);
+        if let Some(program) = program {
             return Ok(program);
         }
-        errors += &String::from_utf8_lossy(&output.stderr);
         let details = match messages {
             Messages::All => ", so no test has run. Cargo says why, above".to_owned(),
             Messages::Errors => format!(":\n{}", errors.trim_end()),
@@ -86,4 +73,43 @@ impl Crate {
             Failed::trouble(format!("cargo cannot build the crate {}{details}", self.name))
         })
     }
+}
+
+/// What cargo has said about a build, in JSON.
+#[derive(Default)]
+pub(super) struct Outcome {
+    /// None if the build has failed.
+    pub(super) program: Option<PathBuf>,
+    pub(super) errors: String,
+    /// The lines of these errors.
+    pub(super) places: Vec<SourcePlace>,
+    has_run_compiler: bool,
+}
+
+impl Outcome {
+    pub(super) fn of(output: &Output) -> Outcome {
+        let mut outcome = Outcome::default();
+        for line in String::from_utf8_lossy(&output.stdout).lines() {
+            // Macros of libraries can print anything.
+            let Ok(message) = serde_json::from_str::<Value>(line) else { continue };
+            outcome.has_run_compiler |= message["reason"] == "build-finished";
+            if let Some(path) = message["executable"].as_str().filter(|_| output.status.success()) {
+                outcome.program = Some(PathBuf::from(path));
+            }
+            if message["message"]["level"] == "error" {
+                outcome.errors += message["message"]["rendered"].as_str().unwrap_or_default();
+                outcome
+                    .places
+                    .extend(message["message"]["spans"].as_array().into_iter().flatten().filter_map(place_of));
+            }
+        }
+        outcome.errors += &String::from_utf8_lossy(&output.stderr);
+        outcome
+    }
+}
+
+/// For code of a macro, returns the line of its call.
+fn place_of(span: &Value) -> Option<SourcePlace> {
+    let own = SourcePlace::new(span["file_name"].as_str()?, span["line_start"].as_u64()? as u32);
+    place_of(&span["expansion"]["span"]).or(Some(own))
 }

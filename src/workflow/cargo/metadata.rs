@@ -13,11 +13,14 @@ use crate::workflow::error::Failed;
 /// A user's crate that depends on raftlab.
 pub(crate) struct Crate {
     pub(crate) name: String,
+    pub(super) version: String,
     pub(crate) folder: PathBuf,
     /// The folder of its workspace, which is usually its own.
     pub(super) workspace: PathBuf,
     /// Where cargo keeps compiled libraries. This is usually `target`.
     pub(crate) build_folder: PathBuf,
+    /// Where it puts programs, which is usually the same.
+    pub(super) target_folder: PathBuf,
     /// The folders of its local libraries, except raftlab.
     pub(crate) libraries: Vec<PathBuf>,
     /// The options with which cargo builds the program that has raftlab's command line.
@@ -49,9 +52,11 @@ impl Crate {
         let libraries = list(&package["dependencies"]).iter().filter(|library| library["name"] != RAFTLAB);
         Ok(Crate {
             name,
+            version: text(&package["version"]).to_owned(),
             folder: folder.to_owned(),
             workspace: text(&metadata["workspace_root"]).into(),
             build_folder: text(&metadata["build_directory"]).into(),
+            target_folder: text(&metadata["target_directory"]).into(),
             libraries: libraries.filter_map(|library| Some(library["path"].as_str()?.into())).collect(),
             program_options: options_for(program),
         })

@@ -7,9 +7,11 @@
 //! | `build` | Compiles that program |
 //! | `program` | Starts it |
 //! | `revision` | Builds another commit of the crate with the same compiled raftlab |
+//! | `probed` | The same for a copy with probes |
 
 pub(crate) mod build;
 pub(crate) mod find;
 pub(crate) mod metadata;
+pub(crate) mod probed;
 pub(crate) mod program;
 pub(crate) mod revision;

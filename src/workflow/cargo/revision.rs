@@ -99,7 +99,17 @@ fn copy(from: &Path, to: &Path, settings: &Settings) -> io::Result<()> {
     Ok(())
 }
 
-fn read_manifest(file: &Path) -> io::Result<Table> {
+/// Adds a mark to the version of the package in a manifest, or to that of its workspace.
+pub(super) fn mark_version(section: &mut Table, mark: &str) {
+    if let Some(Value::Table(package)) = section.get_mut("package")
+        && let Value::String(version) = package.entry("version").or_insert("0.0.0".into())
+    {
+        version.truncate(version.find('+').unwrap_or(version.len()));
+        version.push_str(mark);
+    }
+}
+
+pub(super) fn read_manifest(file: &Path) -> io::Result<Table> {
     fs::read_to_string(file)?.parse().map_err(io::Error::other)
 }
 
@@ -141,12 +151,7 @@ impl Settings {
     }
 
     fn adapt_section(&self, section: &mut Table) {
-        if let Some(Value::Table(package)) = section.get_mut("package")
-            && let Value::String(version) = package.entry("version").or_insert("0.0.0".into())
-        {
-            version.truncate(version.find('+').unwrap_or(version.len()));
-            version.push_str(VERSION_MARK);
-        }
+        mark_version(section, VERSION_MARK);
         for kind in DEPENDENCIES {
             let Some(Value::Table(entries)) = section.get_mut(kind) else { continue };
             for (_, entry) in entries.iter_mut().filter(|(name, entry)| is_raftlab(name, entry) && !is_inherited(entry))
