@@ -34,7 +34,7 @@ def check(patch: Path, options: argparse.Namespace) -> tuple[str, str]:
     text = patch.read_text()
     originals = {file: file.read_text() for file in (options.crate / "src").rglob("*.rs")}
     tests = re.findall(r"(?m)^where: (.*)", text)[0].replace(",", " ").split()
-    command = ["timeout", "-s", "INT", str(options.timeout), options.raftlab, "test", *tests, "-n", str(options.runs), "-j", "1"]
+    command = ["timeout", "--foreground", "-s", "INT", str(options.timeout), options.raftlab, "test", *tests, "-n", str(options.runs), "-j", "1"]
     command += ["--fail-fast", "--stop-at-error", "--traces", "none", "--message-format", "json"]
     try:
         in_crate = re.sub(r"(?m)^(---|\+\+\+) \S*/src/", r"\1 src/", text)
@@ -45,9 +45,10 @@ def check(patch: Path, options: argparse.Namespace) -> tuple[str, str]:
         for file, old in originals.items():
             file.write_text(old)
     (options.reports / f"{patch.stem}.txt").write_text(ended.stderr)
-    if not ended.stdout:
+    summary = json.loads((ended.stdout or "{}").splitlines()[-1])
+    if "problems" not in summary:
         return "no result", ""
-    errors = [problem for problem in json.loads(ended.stdout.splitlines()[-1])["problems"] if problem["rank"] != "warning"]
+    errors = [problem for problem in summary["problems"] if problem["rank"] != "warning"]
     if not errors:
         return "not found", ""
     details = f"{errors[0]['rule']}; changed: {' '.join(sorted(name for _, name in changed))}"

@@ -50,12 +50,15 @@ pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<La
     args.seed = Some(result.seed);
     // The user may have interrupted the campaign because this run would not end.
     args.end_hangs |= result.needs_end_of_hangs() || summary.has_interrupted_runs;
-    output::note(&format!(
-        "problem {number} of {} in {folder}: `{} --seed {}`",
-        problems.len(),
-        result.test.path(),
-        result.seed
-    ));
+    // A copy with probes repeats the command of its original, which has already said this.
+    if crate::probes::table().is_none() {
+        output::note(&format!(
+            "problem {number} of {} in {folder}: `{} --seed {}`",
+            problems.len(),
+            result.test.path(),
+            result.seed
+        ));
+    }
     Ok(LastProblem {
         example: problem.lead().clone(),
         diagnosis: problem.diagnosis().clone(),

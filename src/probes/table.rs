@@ -52,6 +52,11 @@ pub(super) enum Use {
     Writes(usize),
     /// It gives the field its first value, in the literal of a struct.
     Initialises(usize),
+    /// It uses the list or the map with this number, or one of its elements.
+    ReadsCollection(u32),
+    WritesCollection(u32),
+    /// Its function is one through which a service calls its Raft.
+    EntersRaft,
     ReadsRequest,
     ReadsReply,
     Fills(MessageField),

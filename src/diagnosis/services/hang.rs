@@ -36,10 +36,10 @@ impl Explainer<'_> {
         let since = since.unwrap_or(called);
 
         let mut found = Diagnosis::UNKNOWN;
-        if super::HAS_GO && !record.lab.has_contracts() {
+        if !record.lab.has_contracts() {
             found = found.and(self.missing_link(client, recently, end));
         }
-        if super::HAS_GO
+        if record.shows_all_fields()
             && found.step.is_none()
             && blocked.is_none()
             && let Some(refusing) = record.refusing_server(operation, recently)

@@ -107,6 +107,12 @@ impl Operations {
             return Some(false);
         }
 
+        // In a message that raftlab cannot decode, the value of a read looks like an error.
+        if !operation.is_write
+            && matches!(&message.fields[..], [whole] if whole.name.is_empty() && whole.path.is_empty())
+        {
+            return None;
+        }
         // Values and numbers also differ between two successes. Flags and other texts do not.
         let values: BTreeSet<&str> = self.all.iter().map(|operation| &*operation.value).collect();
         let holds_value =

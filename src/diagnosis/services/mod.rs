@@ -53,17 +53,14 @@ use crate::trace::internal::{Event, Sink};
 /// A handler that polls, or that stalls, has seen its result after this time.
 const WAKE_UP: Duration = Duration::from_millis(60);
 
-/// Only services in Go have contracts, and show their fields and the paths of their requests. The compiler generates no code
-/// behind this condition while it is false.
-const HAS_GO: bool = cfg!(any(feature = "go", test));
-
 /// What a replay has shown of a service.
 pub(super) struct ServiceRecord {
     lab: LabKind,
     /// Number of servers in a group.
     servers: usize,
-    /// Only a service in Go shows which request has become which entry.
+    /// Whether it shows which request has become which entry. In Rust, that needs probes.
     follows_entries: bool,
+    is_in_go: bool,
     calls: Calls,
     operations: Operations,
     paths: Paths,
@@ -82,7 +79,8 @@ impl ServiceRecord {
         Some(ServiceRecord {
             lab: test.lab(),
             servers: test.servers,
-            follows_entries: factory.terms() != Terms::Rust,
+            follows_entries: factory.terms() != Terms::Rust || crate::probes::table().is_some(),
+            is_in_go: factory.terms() != Terms::Rust,
             calls: Calls::default(),
             operations: Operations::new(test.servers, skips_first_group, factory.clone()),
             paths: Paths::new(if skips_first_group { test.servers } else { 0 }),
@@ -91,6 +89,12 @@ impl ServiceRecord {
             transfers: Transfers::new(test.servers),
             final_state: FinalState::default(),
         })
+    }
+
+    /// Only services in Go have contracts, and show their whole state. Without that feature, the compiler generates no code behind this condition.
+    #[inline(always)]
+    fn shows_all_fields(&self) -> bool {
+        cfg!(any(feature = "go", test)) && self.is_in_go
     }
 
     fn leads(&self, server: Incarnation, at: Instant) -> bool {
@@ -111,7 +115,7 @@ impl Sink for ServiceRecord {
         self.interfaces.event(at, event);
         self.paths.event(at, event);
         self.states.event(at, event);
-        if HAS_GO && self.lab == LabKind::Sharded {
+        if self.shows_all_fields() && self.lab == LabKind::Sharded {
             self.transfers.event(at, event);
         }
     }

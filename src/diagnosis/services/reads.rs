@@ -14,13 +14,13 @@ impl<'a> Explainer<'a> {
     pub(super) fn follow_read(&self, history: &KeyHistory<'a>, read: &'a Operation) -> Option<Diagnosis> {
         let (record, returned) = (self.service?, read.returned?);
         let operations = &record.operations;
-        if !super::HAS_GO || !record.follows_entries {
+        if !record.follows_entries {
             return None;
         }
         let mut replies = read.entries().filter_map(|(request, _)| request.reply.as_ref());
         let is_answered = read.last_reply().is_some() || replies.any(|reply| reply.delivered.is_some());
         if operations.is_confirmed(read) && is_answered {
-            return self.lost_value(history, read);
+            return if record.shows_all_fields() { self.lost_value(history, read) } else { None };
         }
         let broken = record.break_in_clerk(read).or_else(|| {
             let (request, reply) = read.last_reply()?;

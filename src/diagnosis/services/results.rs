@@ -1,8 +1,8 @@
 //! Which lines explain a wrong result of a service.
 
+use super::ServiceRecord;
 use super::operations::Operation;
 use super::writes::{KeyHistory, WriteFault};
-use super::{HAS_GO, ServiceRecord};
 use crate::base::Instant;
 use crate::cluster::LabKind;
 use crate::diagnosis::chain::has_old_call;
@@ -62,7 +62,9 @@ impl<'a> Explainer<'a> {
         if finding.evidence.iter().any(|fact| matches!(fact, Fact::TooSlow { .. })) {
             return self.slow_through_missed_results(at);
         }
-        if HAS_GO && let Some(found) = self.broken_contract(finding, at) {
+        if self.service?.shows_all_fields()
+            && let Some(found) = self.broken_contract(finding, at)
+        {
             return Some(found);
         }
         let mut found = self.hang(&finding.evidence, at).unwrap_or(Diagnosis::UNKNOWN);
@@ -93,7 +95,7 @@ impl<'a> Explainer<'a> {
             return altered;
         }
         let record = self.service?;
-        let difference = if HAS_GO { record.states.first_difference(at) } else { None };
+        let difference = if record.shows_all_fields() { record.states.first_difference(at) } else { None };
         if record.lab.has_contracts() {
             // The groups do not store the configurations.
             let is_query = |fact: &Fact| matches!(fact, Fact::CallReturned { call, .. } if call.name == "Query");
@@ -155,7 +157,7 @@ impl<'a> Explainer<'a> {
 
     /// If a command has changed in the log, the service has kept a part of it.
     fn altered_command(&self, at: Instant) -> Option<Diagnosis> {
-        let states = &self.service?.states;
+        let states = &self.service.filter(|record| record.shows_all_fields())?.states;
         let altered = states.altered.as_ref().filter(|altered| altered.at == at && !states.changes.is_empty())?;
         let index = altered.index;
         let mut found = Diagnosis::UNKNOWN

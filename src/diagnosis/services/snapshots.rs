@@ -5,8 +5,8 @@ use crate::diagnosis::explainer::Explainer;
 use crate::runner::internal::{Diagnosis, Difference, Location};
 use crate::sources::Line;
 
-/// The names under which a service can ask for the size of Raft's state, and its limit in the course's skeleton.
-const SIZES: [&str; 3] = ["RaftStateSize", "PersistBytes", "maxraftstate"];
+/// The names under which a service can ask for the size of Raft's state, and its limit in the skeletons.
+const SIZES: [&str; 5] = ["RaftStateSize", "PersistBytes", "maxraftstate", "state_len", "max_raft_state"];
 
 impl<'a> Explainer<'a> {
     /// Returns the lines of the service that have run, and that pass a test.

@@ -37,6 +37,7 @@ impl Story {
             lab: LabKind::Sharded,
             servers: 1,
             follows_entries: true,
+            is_in_go: true,
             calls: Calls::default(),
             operations: Operations::new(1, true, Arc::new(Submission::raft(|_| unreachable!("no server runs")))),
             paths: Paths::new(1),

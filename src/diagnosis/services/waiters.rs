@@ -83,7 +83,7 @@ impl Explainer<'_> {
 
     /// Explains a slow test if most of its time has passed in calls that have missed their results, until a timeout ended them.
     pub(super) fn slow_through_missed_results(&self, end: Instant) -> Option<Diagnosis> {
-        if !super::HAS_GO {
+        if !self.service?.shows_all_fields() {
             return None;
         }
         let mut lost = std::time::Duration::ZERO;

@@ -187,7 +187,7 @@ impl<'a> Explainer<'a> {
             change.field.value.is_some() && change.collection().is_some_and(|name| Some(name) != stored.collection())
         };
         let tables: Vec<&Change> = first.changes().filter(is_table).collect();
-        if super::HAS_GO
+        if self.service.is_some_and(|record| record.shows_all_fields())
             && let Some(line) = self.lost_in_transfer(&write.value, &tables, [first, second])
         {
             return Diagnosis::missed(Duty::MoveShard, sentence).line(Some(line)).and(self.lines_of_store(second));

@@ -52,8 +52,8 @@ pub(super) fn describe(
             values = inner;
         } else if site.labels[1..].iter().any(|contained| contained == name) {
             return None;
-        } else if !site.labels[0].is_empty() {
-            label = format!("{} ", site.labels[0]);
+        } else {
+            label = if site.labels[0].is_empty() { String::new() } else { format!(".{} ", site.labels[0]) };
         }
     } else if variant(&old.text) != variant(&new.text) {
         values = [old, new].map(|written| Some(single(&written.text)));

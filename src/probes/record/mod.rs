@@ -3,7 +3,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `follower` | Knows the running task and its stack, and tells a recorder: |
-//! | `journal` | The acts for the diagnosis |
+//! | `journal/` | The acts for the diagnosis |
 //! | `answers` | The record for a user's question |
 //! | `changes` | What a write has done to a field |
 //! | `debug_text` | Reads the structure of a value from its text |

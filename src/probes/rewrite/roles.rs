@@ -98,6 +98,12 @@ impl<'a> Roles<'a> {
         (0..VARIABLES.len()).filter(move |variable| self.variables[*variable].contains(&field))
     }
 
+    /// Returns the number of a list or a map, unless it is one of Raft's variables. These have the lower numbers.
+    pub(super) fn collection(&self, field: FieldId) -> Option<u32> {
+        let is_own = self.items.fields[field].is_list && self.variables_in(field).next().is_none();
+        is_own.then_some((field + VARIABLES.len() + 1) as u32)
+    }
+
     pub(super) fn uses(&self, mention: Mention) -> Vec<Use> {
         let fills = |field| {
             self.arguments.iter().filter(move |(own, _)| *own == field).map(|(_, argument)| Use::Fills(*argument))
@@ -108,7 +114,12 @@ impl<'a> Roles<'a> {
                 let message = self.arguments.iter().find(|(other, _)| struct_of(*other) == struct_of(field));
                 let of_message =
                     message.map(|(_, argument)| if argument.is_reply { Use::ReadsReply } else { Use::ReadsRequest });
-                self.variables_in(field).take(1).map(Use::Reads).chain(of_message).collect()
+                self.variables_in(field)
+                    .take(1)
+                    .map(Use::Reads)
+                    .chain(of_message)
+                    .chain(self.collection(field).map(Use::ReadsCollection))
+                    .collect()
             }
             Mention::Assigns(field) => fills(field).collect(),
             Mention::Initialises(field) => fills(field).chain(self.variables_in(field).map(Use::Initialises)).collect(),

@@ -12,6 +12,7 @@ use super::items::Function;
 use super::writes::Write;
 use crate::debugger::Event;
 use crate::probes::record::Phase;
+use crate::probes::table::Use;
 use crate::sources::rust_syntax::{is_borrow, is_comparison, is_print};
 use crate::sources::walk::{Children, Node, children, walk};
 
@@ -67,7 +68,9 @@ impl Editor<'_> {
             FnArg::Typed(typed) if typed.attrs.is_empty() => Some(&*typed.pat),
             _ => None,
         });
+        let entry = self.table.sites.len();
         self.frame(signature.ident.span(), &Vec::from_iter(parameters), body);
+        self.table.sites[entry].uses.extend((function.of_trait == "Raft").then_some((0, Use::EntersRaft)));
     }
 
     /// Adds a site for the variables of some patterns. Returns its number, and the code of their values.

@@ -110,6 +110,8 @@ impl Editor<'_> {
         site.uses.extend(
             self.roles.variables_written(&meaning).into_iter().map(|variable| (line as u32, Use::Writes(variable))),
         );
+        let collection = meaning.path.iter().rev().find_map(|field| self.roles.collection(*field));
+        site.uses.extend(collection.map(|number| (line as u32, Use::WritesCollection(number))));
         site.fields = [within, self.roles.names_around(&meaning)].concat();
         number
     }

@@ -61,6 +61,7 @@ impl Story {
             lab,
             servers: 1,
             follows_entries: true,
+            is_in_go: true,
             calls: Calls::default(),
             operations: Operations::new(1, false, Arc::new(Submission::raft(|_| unreachable!("no server runs")))),
             paths: Paths::new(0),
