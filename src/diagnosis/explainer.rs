@@ -86,12 +86,16 @@ impl<'a> Explainer<'a> {
 
     /// Returns the declaration of `Make`, `Start` or `Snapshot`, or of its counterpart in Rust.
     pub(super) fn declared_in_raft(&self, function: &str) -> Option<SourcePlace> {
-        if *self.terms != Terms::Rust {
+        if !self.is_rust() {
             return self.listing.declared("raft", function);
         }
         let mut all = self.listing.functions().filter(|(_, own)| own.in_course == function);
         let (file, only) = all.next().filter(|_| all.next().is_none())?;
         Some(SourcePlace::new(file, only.first))
+    }
+
+    pub(super) fn is_rust(&self) -> bool {
+        *self.terms == Terms::Rust
     }
 
     pub(super) fn task(&self) -> &'static str {

@@ -13,7 +13,7 @@ use crate::base::{Index, Instant, ServerId, SourcePlace};
 use crate::runner::internal::{Datum, Diagnosis, Duty, Location};
 use crate::sources::Line;
 use crate::trace::RpcKind;
-use crate::trace::internal::{Access, Effect, Usage, Variable};
+use crate::trace::internal::{Access, Argument, Effect, Usage, Variable};
 
 /// Number of last changes of a variable that a report without a wrong step lists.
 const HISTORY: usize = 2;
@@ -50,6 +50,10 @@ impl Explainer<'_> {
                 self.since(step).rev().take(LATER).chain([step]).find_map(|later| Some((later, self.applier(later)?)))
             }
             Selector::Skipped(index) => self.skipping(step, index).or_else(|| self.skipping_at_start(step, index)),
+            Selector::Field(_, Argument::Verdict) | Selector::Changed(Variable::Next(_)) => {
+                let own = self.choose(step, selector)?;
+                Some((step, self.computation(step, &own.stack).unwrap_or(own)))
+            }
             _ => Some((step, self.choose(step, selector)?)),
         }
     }
@@ -136,7 +140,12 @@ impl Explainer<'_> {
         let restore =
             boot.statements.iter().find(|one| matches!(one.act.effect, Effect::Restores))?.act.stack.last()?;
         let later = &boot.accesses[boot.accesses.iter().position(|access| access.stack.last() == Some(restore))?..];
-        let write: &Access = later.iter().rfind(|access| access.usage == Usage::Writes && access.address == address)?;
+        // The first tasks of a server in Rust run in the same step.
+        let is_of_start = |access: &&Access| !self.is_rust() || access.goroutine == later[0].goroutine;
+        let write: &Access = later
+            .iter()
+            .filter(is_of_start)
+            .rfind(|access| access.usage == Usage::Writes && access.address == address)?;
         let guarded = write.stack.iter().position(|place| self.line_is(place, Line::is_guarded)).unwrap_or(0);
         choice(
             &write.stack[guarded..],
@@ -152,6 +161,9 @@ impl Explainer<'_> {
             }
             Datum::Reply(number) | Datum::ReplyTerm(number) => {
                 step.outputs.replies.iter().find(|rpc| rpc.call.number == number).map(|rpc| Selector::Sent(rpc.call))
+            }
+            Datum::Memory(server, variable) if step.boots() && self.is_rust() => {
+                (server == step.server.server).then_some(Selector::SetAtStart(variable))
             }
             Datum::Memory(server, Variable::Role) => {
                 (server == step.server.server).then_some(Selector::Decided(Variable::Role))

@@ -11,7 +11,7 @@ use crate::cluster::Parked;
 use crate::fact::internal::Fact;
 use crate::runner::internal::{Datum, Diagnosis, Duty, Finding, Location};
 use crate::sources::Line;
-use crate::trace::internal::{Effect, Usage, Variable};
+use crate::trace::internal::{Access, Effect, Usage, Variable};
 
 pub(super) struct Panic<'a> {
     /// The first line of its message.
@@ -187,7 +187,23 @@ impl Explainer<'_> {
     /// This step has no end, so nothing has compared it.
     fn at_last_change(&self, panic: &Panic<'_>, innermost: &SourcePlace) -> Option<Location> {
         let step = panic.step?;
-        step.accesses.iter().find(|access| access.is_to(Variable::Log) && access.stack[0] == *innermost)?;
+        // In Rust, an accessor returns none, and its caller panics.
+        let is_there = |access: &Access| {
+            if self.is_rust() { access.stack.contains(innermost) } else { access.stack[0] == *innermost }
+        };
+        step.accesses.iter().find(|access| access.is_to(Variable::Log) && is_there(access))?;
+        if self.is_rust()
+            && step.boots()
+            && step.after.applied < step.after.base()
+            && self.line_is(innermost, |line| line.owner.applies)
+        {
+            let found = self.set_at_start(step, Variable::Applied)?;
+            return self.at_place(
+                &found.stack[0],
+                Some(step.end),
+                &format!("{}, to an index within its snapshot", found.says),
+            );
+        }
         let last_index = step.before.last_index().filter(|_| step.change_of(Variable::Log).is_none());
         let is_on_stack = |place: &SourcePlace| panic.stack.iter().any(|own| self.are_in_one_function(place, own));
         let statement = step.statements.iter().rfind(|statement| match statement.act.effect {
@@ -197,8 +213,10 @@ impl Explainer<'_> {
             Effect::Writes { variable: Variable::Next(_), values: [_, Some(next)] } => {
                 last_index.is_some_and(|last| next.saturating_sub(1) > last)
             }
-            Effect::Writes { variable: Variable::Commit, values: [_, Some(commit)] } => {
-                last_index.is_some_and(|last| commit > last)
+            Effect::Writes { variable: Variable::Commit, values: [before, Some(commit)] } => {
+                let falls_behind = Some(commit) < before.min(step.before.applied)
+                    && self.line_is(innermost, |line| line.owner.applies);
+                falls_behind || last_index.is_some_and(|last| commit > last)
             }
             _ => false,
         })?;

@@ -5,7 +5,7 @@ use super::record::Step;
 use super::words::{name, occasion};
 use crate::base::{OrderBy as _, SourcePlace};
 use crate::sources::Line;
-use crate::trace::{Access, Usage, Variable};
+use crate::trace::{Access, Argument, Usage, Variable};
 
 /// A line, with its callers and what it has done.
 pub(super) struct Choice {
@@ -51,6 +51,13 @@ impl Explainer<'_> {
     }
 
     pub(super) fn last_branch(&self, step: &Step) -> Option<Choice> {
+        // The branches after a refusal only follow from it.
+        if let Some(rpc) = step.handled().filter(|rpc| rpc.approves() == Some(false))
+            && let Some(verdict) =
+                step.writer_of(rpc.call, Argument::Verdict).and_then(|stack| self.computation(step, stack))
+        {
+            return Some(verdict);
+        }
         let path = self.handling(step, |_| true);
         let last_read = path.iter().position(|(access, _)| access.usage == Usage::ReadsMessage).unwrap_or(0);
         let reader = self.line(&path.get(last_read)?.1[0])?;
@@ -64,7 +71,10 @@ impl Explainer<'_> {
     }
 
     pub(super) fn last_use(&self, step: &Step, variable: Variable) -> Option<Choice> {
-        let uses = self.handling(step, |access| access.is_to(variable));
+        // A handler in Rust often decides in one function, and stores its vote in another.
+        let is_stored_vote =
+            |access: &Access| self.is_rust() && variable == Variable::Vote && access.usage == Usage::Writes;
+        let uses = self.handling(step, |access| access.is_to(variable) && !is_stored_vote(access));
         let function = self.line(&uses.first()?.1[0])?.function;
         let is_check = |line: &Line<'_>| line.compares() && (line.function == function || line.is_in_predicate());
         let (_, stack) = uses.iter().find(|(_, stack)| self.line_is(&stack[0], is_check)).or(uses.first())?;
@@ -100,6 +110,37 @@ impl Explainer<'_> {
         let (access, stack) = *self.path(step, applies).first()?;
         let verb = if access.usage == Usage::Waits { "waits here for" } else { "last looked here for" };
         choice(stack, format!("{} {verb} entries to apply", step.server))
+    }
+
+    /// If a line only passes on what a function has computed from the step's message, chooses the statement with which that has ended.
+    pub(super) fn computation(&self, step: &Step, stack: &[SourcePlace]) -> Option<Choice> {
+        let line = self.line(stack.first()?)?;
+        let is_input = |place: &SourcePlace| {
+            place.file == stack[0].file && (place.line == line.number || line.syntax.inputs.contains(&place.line))
+        };
+        let computes = |access: &&Access| {
+            access.stack.get(1).is_some_and(is_input) && self.line_is(&access.stack[0], Line::judges_message)
+        };
+        let says = format!("{} computed the value for {} here {}", step.server, stack[0], occasion(step));
+        choice(&step.accesses.iter().rfind(computes)?.stack, says)
+    }
+
+    /// Chooses a statement that has set a variable to the value that it already had.
+    pub(super) fn write_in_vain(&self, step: &Step, variable: Variable) -> Option<Choice> {
+        let write = step.accesses.iter().rfind(|access| access.usage == Usage::Writes && access.is_to(variable))?;
+        choice(
+            self.outside(&write.stack, Line::is_in_setter),
+            format!("{} ran this line, but {} stayed the same", step.server, name(variable, self.terms)),
+        )
+    }
+
+    /// Returns the function that does the work of another one, if that only calls it.
+    pub(super) fn delegate(&self, function: &SourcePlace) -> Option<SourcePlace> {
+        self.line(function).filter(|line| self.is_rust() && line.owner.size == 1)?;
+        let mut stacks =
+            self.steps.iter().rev().flat_map(|step| &step.accesses).filter_map(|access| access.stack.get(..2));
+        let callee = self.line(&stacks.find(|pair| self.are_in_one_function(&pair[1], function))?[0])?;
+        Some(SourcePlace::new(callee.file, callee.owner.first))
     }
 
     /// Returns a line of each function that has returned a value to the line at `place`, the last one first.

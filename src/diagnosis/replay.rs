@@ -23,7 +23,7 @@ use crate::runner::internal::{
     FinalState, Finding, Patience, Pulse, Run, RunConfig, Search, Watch, play_until, with_backtraces,
 };
 use crate::sources::Listing;
-use crate::trace::internal::{Event, Sink};
+use crate::trace::internal::{Act, Effect, Event, Sink};
 
 /// How often the waiting thread looks at the replay.
 const INTERVAL: Duration = Duration::from_millis(50);
@@ -33,6 +33,9 @@ const FIELD_BUDGET: u64 = 20_000_000;
 
 /// A replay is given up after this many events, which include the statements of a solution in Go.
 const EVENT_BUDGET: u64 = 200_000_000;
+
+/// A recorded statement in Rust counts as so many events.
+const PROBE_COST: u64 = 5;
 
 /// What a replay has shown.
 #[derive(Default)]
@@ -102,7 +105,12 @@ impl Sink for Recordings {
     }
 
     fn event(&mut self, at: Instant, event: &Event<'_>) {
-        self.events += 1;
+        self.events += match event {
+            Event::Executed { act: Act { effect: Effect::Runs(path), .. }, .. } if probes::table().is_some() => {
+                1 + PROBE_COST * path.len() as u64
+            }
+            _ => 1,
+        };
         if self.events > EVENT_BUDGET {
             self.pulse.cancel();
             return;

@@ -58,6 +58,10 @@ impl Explainer<'_> {
     /// Of several functions that decode, chooses the one that writes the term or the vote. A write of the log is no evidence, because
     /// a function that decodes a snapshot can trim the log.
     pub(super) fn decoded(&self, boot: &Step, variable: Variable) -> Option<Choice> {
+        // In Rust, the literal of the state shows what each variable has got.
+        if self.is_rust() {
+            return self.set_at_start(boot, variable).filter(|_| variable != Variable::Log);
+        }
         let preferred = if variable == Variable::Vote {
             [Variable::Vote, Variable::Term]
         } else {

@@ -4,9 +4,9 @@ use super::explainer::Explainer;
 use super::path::{Choice, choice};
 use super::record::{Input, Shown, Statement, Step};
 use super::words::{change, occasion};
-use super::wrong_step::{Selector, WrongStep};
+use super::wrong_step::{Selector, WrongStep, differ};
 use crate::base::{SourcePlace, Term};
-use crate::fact::{CallId, Terms};
+use crate::fact::CallId;
 use crate::runner::Actor;
 use crate::runner::internal::{Diagnosis, Location};
 use crate::sources::Line;
@@ -93,13 +93,15 @@ impl Explainer<'_> {
         if !found.locations.first().is_some_and(|first| first.is_wrong) {
             found = found.function(self.at_callee(step, &stack[0], &[]));
         }
-        let caller = stack.get(1).filter(|_| !self.line_is(&stack[0], Line::is_guarded));
+        // In Rust, the outermost function of a message only passes it on.
+        let is_dispatch = self.is_rust() && stack.len() == 2 && !step.inputs.is_empty();
+        let caller = stack.get(1).filter(|_| !is_dispatch && !self.line_is(&stack[0], Line::is_guarded));
         found.function(caller.and_then(|caller| self.at_caller(caller, &stack[0], Some(step.end))))
     }
 
     /// Returns whether a step is one of a program in Rust without probes.
     pub(super) fn lacks_statements(&self, step: &Step) -> bool {
-        *self.terms == Terms::Rust && step.accesses.is_empty()
+        self.is_rust() && step.accesses.is_empty()
     }
 
     /// Says where such a step has begun. That line can be correct, so it is no location.
@@ -139,11 +141,25 @@ impl Explainer<'_> {
         let last = |is_it: fn(&Effect) -> bool| step.statements.iter().rfind(|statement| is_it(&statement.act.effect));
         let did = |what: &str| format!("{} {what} here", step.server);
         match selector {
+            Selector::Changed(next @ Variable::Next(_))
+                if self.is_rust() && !differ(&step.before, &step.after, next) =>
+            {
+                self.write_in_vain(step, next)
+            }
             Selector::Changed(variable) | Selector::Beside(variable) => {
                 let statement = changing(step, variable)?;
                 // A function that cannot reach the rest of the server, such as a method of its log, cannot do what is missing.
                 let lacks_raft = |line: &Line<'_>| matches!(selector, Selector::Beside(_)) && !line.owner.has_raft;
-                let stack = self.outside(self.callers(statement), |line| line.is_in_setter() || lacks_raft(line));
+                // A small method that cuts the log does not know the entries of the request.
+                let is_merge = self.is_rust()
+                    && variable == Variable::Log
+                    && step.handled().is_some_and(|rpc| rpc.call.kind == RpcKind::AppendEntries);
+                let only_cuts = |line: &Line<'_>| {
+                    is_merge && line.is_in_helper() && !line.owner.has_message && !self.lengthens_log(step, line)
+                };
+                let stack = self.outside(self.callers(statement), |line| {
+                    line.is_in_setter() || lacks_raft(line) || only_cuts(line)
+                });
                 choice(stack, change(statement, self.terms))
             }
             Selector::Decided(variable) => self.decision(step, changing(step, variable)?),
@@ -154,8 +170,7 @@ impl Explainer<'_> {
             Selector::Used(variable) => self.last_use(step, variable),
             Selector::Field(call, wanted) => {
                 let statement = step.message(call)?;
-                let (Effect::Sends(fields) | Effect::Answers(fields)) = &statement.act.effect else { return None };
-                let (_, stack) = fields.iter().find(|(field, _)| *field == wanted)?;
+                let stack = step.writer_of(call, wanted)?;
                 let part = if statement.shown == Shown::Reply(call) { "its reply to " } else { "" };
                 choice(stack, did(&format!("filled in {part}{}", CallId::from(call))))
             }
@@ -177,6 +192,8 @@ impl Explainer<'_> {
                 choice(&last(|effect| matches!(effect, Effect::Saves))?.act.stack, did("saved its state"))
             }
             Selector::Encoded if !step.outputs.has_saved || !self.encodes_state => None,
+            // A state in Rust is encoded as a whole, and not value by value.
+            Selector::Encoded if self.is_rust() => self.encoding(step),
             Selector::Encoded => choice(self.last_encoded(step)?, did("encoded the last value of its saved state")),
             Selector::Restored => {
                 choice(&last(|effect| matches!(effect, Effect::Restores))?.act.stack, did("read its saved state"))
@@ -203,7 +220,11 @@ impl Explainer<'_> {
             Selector::LastBranch => self.last_branch(step),
             Selector::Last => self.last_statement(step),
             Selector::Function(function) => {
-                choice(&[self.declared_in_raft(function)?], "raftlab cannot name a single line in this function")
+                let declared = self.declared_in_raft(function)?;
+                choice(
+                    &[self.delegate(&declared).unwrap_or(declared)],
+                    "raftlab cannot name a single line in this function",
+                )
             }
         }
     }
@@ -213,6 +234,15 @@ impl Explainer<'_> {
         let is_chosen =
             matches!(statement.act.effect, Effect::Writes { variable: Variable::Role | Variable::Match(_), .. });
         self.outside(&statement.act.stack, |line| is_chosen && line.syntax.assigns_parameter)
+    }
+
+    /// Returns whether the function of a line has added entries in a step.
+    fn lengthens_log(&self, step: &Step, line: &Line<'_>) -> bool {
+        let mut appends = step
+            .statements
+            .iter()
+            .filter(|one| one.changed(Variable::Log).is_some_and(|[before, after]| before < after));
+        appends.any(|one| one.act.stack.iter().any(|place| self.line_is(place, |own| own.is_in_function_of(line))))
     }
 
     fn wait(&self, step: &Step, goroutine: u32) -> Option<Choice> {
@@ -300,6 +330,16 @@ impl Explainer<'_> {
             Some(guarded) => choice(&stack[guarded..], says),
             None => choice(self.outside(&statement.act.stack, Line::is_in_helper), says),
         }
+    }
+
+    /// Chooses the first statement that has encoded something for a save.
+    fn encoding(&self, step: &Step) -> Option<Choice> {
+        let save = step.statements.iter().rfind(|one| one.saves())?.act.stack.first()?;
+        let encodes = |access: &&Access| {
+            self.line_is(&access.stack[0], Line::encodes)
+                && access.stack.iter().any(|place| self.are_in_one_function(place, save))
+        };
+        choice(&step.accesses.iter().find(encodes)?.stack, format!("{} encoded its saved state here", step.server))
     }
 
     fn last_encoded<'s>(&self, step: &'s Step) -> Option<&'s [SourcePlace]> {

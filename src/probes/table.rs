@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::{ServerId, SourcePlace};
 use crate::debugger::Event;
-use crate::sources::{Listing, Source};
+use crate::sources::{Listing, Parameters, Source};
 use crate::trace::{Argument, RpcKind, Variable};
 
 const ANY_FOLLOWER: ServerId = ServerId::new_const(0);
@@ -87,8 +87,7 @@ pub(crate) struct Table {
     pub(super) sites: Vec<Site>,
     /// The names that a question can use, each with the field that it means.
     pub(crate) fields: Vec<[String; 2]>,
-    /// The file and the line of each function that gets the Raft, and not only a part such as its log.
-    pub(super) with_raft: Vec<[usize; 2]>,
+    pub(super) parameters: Vec<Parameters>,
     /// For each inserted text, in order: its file, its line, its column in the original, and its length.
     pub(super) insertions: Vec<[usize; 4]>,
     #[serde(skip)]
@@ -107,6 +106,10 @@ pub(super) fn site(number: u32) -> &'static Site {
 }
 
 impl Site {
+    pub(super) fn writes_variable(&self) -> bool {
+        self.uses.iter().any(|(_, usage)| matches!(usage, Use::Writes(_)))
+    }
+
     pub(super) fn is_statement(&self) -> bool {
         matches!(self.event, Some(Event::Begins | Event::Locks | Event::Prints | Event::Tests))
     }
@@ -119,8 +122,7 @@ impl Table {
         for site in &mut self.sites {
             site.place = SourcePlace::new(&names[site.file], site.line);
         }
-        let with_raft = self.with_raft.iter().map(|[file, line]| SourcePlace::new(&names[*file], *line as u32));
-        self.listing = Listing::of_rust(folder, self.sources.clone()).with_raft_in(&Vec::from_iter(with_raft));
+        self.listing = Listing::of_rust(folder, self.sources.clone()).with_parameters(&self.parameters);
         assert!(TABLE.set(self).is_ok(), "a program has one table");
         // The place of a panic is a part of its run's digest.
         crate::sim::map_columns(|location| table().map_or(location.column(), |table| table.column_of(location)));

@@ -42,7 +42,8 @@ impl Line<'_> {
 
     /// Returns whether the line is in a small function that returns a value. One that returns a boolean decides something.
     pub(crate) fn is_in_accessor(&self) -> bool {
-        self.owner.returns_value && !self.owner.has_effects && self.owner.size <= ACCESSOR && !self.is_in_predicate()
+        let Declaration { returns_value, has_effects, has_message, size, .. } = *self.owner;
+        returns_value && !has_effects && !has_message && size <= ACCESSOR && !self.is_in_predicate()
     }
 
     /// Returns whether the line is in a small function that compares something, and returns a boolean. A getter, such as
@@ -50,6 +51,11 @@ impl Line<'_> {
     pub(crate) fn is_in_predicate(&self) -> bool {
         let Declaration { returns_bool, compares, has_parameters, has_effects, size, .. } = *self.owner;
         returns_bool && !has_effects && compares && size <= ACCESSOR && (has_parameters || size > 1)
+    }
+
+    /// Returns whether the line is in a function that only computes something from a request or a reply.
+    pub(crate) fn judges_message(&self) -> bool {
+        self.owner.has_message && self.owner.returns_value && !self.owner.has_effects
     }
 
     /// Returns whether the line only prints or saves, asks whether the server is killed, or answers the tester.

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock, OnceLock};
 
 use super::line::Line;
-use super::syntax::{Declaration, LineSyntax, Syntax};
+use super::syntax::{Declaration, LineSyntax, Parameters, Syntax};
 use super::{Source, rust_syntax};
 use crate::base::SourcePlace;
 use crate::trace::Digest;
@@ -94,12 +94,14 @@ impl Listing {
         }
     }
 
-    /// Notes that only the functions at these places get the Raft. A single file in Rust does not show that.
-    pub(crate) fn with_raft_in(mut self, functions: &[SourcePlace]) -> Listing {
+    pub(crate) fn with_parameters(mut self, functions: &[Parameters]) -> Listing {
         for (name, file) in &mut self.files {
             let mut syntax = file.syntax().clone();
             for declaration in &mut syntax.declarations {
-                declaration.has_raft = functions.contains(&SourcePlace::new(name, declaration.first));
+                if let Some(own) = functions.iter().find(|own| own.file == *name && own.line == declaration.first) {
+                    declaration.has_raft = own.has_raft;
+                    declaration.has_message = own.has_message;
+                }
             }
             *file = Arc::new(File { text: file.text.clone(), code: file.code.clone(), syntax: syntax.into() });
         }

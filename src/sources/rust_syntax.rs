@@ -99,6 +99,8 @@ struct Reader {
     implements_raft: bool,
     /// The first line of the current statement.
     statement: u32,
+    /// The variables in scope, each with the line of its `let`.
+    variables: Vec<(String, u32)>,
     /// The borrows that are alive, each with its line. A temporary has no name.
     borrows: Vec<(String, u32)>,
 }
@@ -181,9 +183,10 @@ impl Reader {
                 return Children::Skip;
             }
             Node::Block(_) => {
-                let outer = self.borrows.len();
+                let (borrows, variables) = (self.borrows.len(), self.variables.len());
                 self.visit_children(node);
-                self.borrows.truncate(outer);
+                self.borrows.truncate(borrows);
+                self.variables.truncate(variables);
                 return Children::Skip;
             }
             Node::Stmt(statement) => {
@@ -236,6 +239,9 @@ impl Reader {
         let known = self.borrows.len();
         self.visit_children(Node::Stmt(statement));
         self.borrows.truncate(known);
+        if let Stmt::Local(local) = statement {
+            self.variables.extend(name_of(&local.pat).map(|name| (name, self.statement)));
+        }
         self.borrows.extend(guard.map(|name| (name, self.statement)));
         self.statement = outer;
     }
@@ -343,10 +349,21 @@ impl Reader {
             Expr::Field(syn::ExprField { member: Member::Named(name), .. }) => self.line().reads.push(name.to_string()),
             Expr::MethodCall(call) => {
                 self.line().reads.push(call.method.to_string());
+                // A function that starts a task does more than set a field.
+                self.note(|function| function.assignments += usize::from(call.method == "spawn"));
                 self.note(|function| function.only_saves |= call.method == "save" && call.args.len() == 2);
             }
             Expr::Path(function) if function.path.segments.len() > 1 && ends_with_any(&function.path, ENCODERS) => {
                 self.line().encodes += 1
+            }
+            Expr::Path(own) => {
+                let variable = self.variables.iter().rfind(|(name, _)| own.path.is_ident(name));
+                self.syntax
+                    .lines
+                    .entry(line_of(own.span()))
+                    .or_default()
+                    .inputs
+                    .extend(variable.map(|(_, line)| *line));
             }
             Expr::Struct(literal) => {
                 // As in Go, each line of a literal counts.

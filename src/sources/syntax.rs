@@ -37,6 +37,9 @@ pub(crate) struct Declaration {
     pub(crate) has_parameters: bool,
     /// Whether it gets the Raft, and not only a part such as its log.
     pub(crate) has_raft: bool,
+    /// In Rust, whether it gets a request or a reply.
+    #[serde(skip)]
+    pub(crate) has_message: bool,
     pub(crate) returns_value: bool,
     /// Whether it does more than compute its result. In Rust, a handler returns its reply.
     #[serde(skip)]
@@ -85,6 +88,18 @@ pub(crate) struct LineSyntax {
     /// For an `.await` in Rust, the line of a borrow of a `RefCell` that is still alive.
     #[serde(skip)]
     pub(crate) borrowed_in: Option<u32>,
+    /// In Rust, the lines of the `let`s whose variables it reads.
+    #[serde(skip)]
+    pub(crate) inputs: Vec<u32>,
     /// The field with a map or a slice, if it sets an element.
     pub(crate) stores_in: Option<String>,
+}
+
+/// What a function in Rust gets. That depends on the types in other files.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Parameters {
+    pub(crate) file: String,
+    pub(crate) line: u32,
+    pub(crate) has_raft: bool,
+    pub(crate) has_message: bool,
 }

@@ -57,7 +57,7 @@ pub(crate) use crossing::Crossing;
 pub(crate) use crossing::{CrossingKind, FieldValue, Function, Values};
 pub use description::{Description, ReplyDescription, RpcKind};
 pub use digest::Digest;
-#[cfg(any(test, feature = "go"))]
+#[cfg(not(target_family = "wasm"))]
 pub(crate) use event::EntryOrigin;
 pub use event::{Call, ClientCall, ClientMessage, Computed, Loss, Operation};
 #[cfg(not(target_family = "wasm"))]

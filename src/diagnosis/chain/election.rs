@@ -81,7 +81,12 @@ impl Chain<'_> {
         let ticks = || self.backwards().filter(is_tick);
         let tick = ticks().find(|step| step.uses(Role)).or_else(|| ticks().next());
         let step = tick.or(self.backwards().next())?;
+        let is_stale = |other: &Step| {
+            other.handled().is_some_and(|rpc| rpc.request.term().is_some_and(|term| term < other.before.term))
+        };
+        let restart = self.of(step.server.server).find(|other| other.change_of(Timer).is_some());
         let wrong = WrongStep::doubtful(step, Duty::TimeOut, "has no leader, but starts no election")
+            .also_at(restart.filter(|other| self.is_recent(other) && is_stale(other)), [Selector::Restarted])
             .also_at(tick, [Selector::LastBranch, Selector::Last])
             .also_at(campaign, [Selector::Changed(Term)]);
         Some(wrong.at([Selector::Function("Make")]))

@@ -60,7 +60,7 @@ impl Member {
 }
 
 pub(super) struct Group {
-    terms: Terms,
+    pub(super) terms: Terms,
     pub(super) members: BTreeMap<ServerId, Member>,
     /// The log of the leader of each term, without what it has compacted before its election.
     pub(super) leader_logs: BTreeMap<Term, TermRuns>,

@@ -119,6 +119,8 @@ pub(super) fn counts_confirmed(step: &Arc<Step>, group: &Group) -> Option<WrongS
         let what = format!("believes that {follower} has its entry {after}, but no reply of this term says so");
         let wrong = WrongStep::certain(step, Duty::CountConfirmedEntries, what)
             .values(&group.name(variable), before.unwrap_or(after), expected, after)
+            // The election is right, and only the first value is wrong.
+            .at(step.begins_to_lead().then_some(Selector::Changed(variable)))
             .at([Selector::Decided(variable), Selector::Changed(Next(follower)), Selector::Changed(Role)])
             .using(step.messages().chain([
                 step.memory(Role),

@@ -8,6 +8,7 @@ use crate::base::Index;
 use crate::diagnosis::record::{Input, State, Statement, Step};
 use crate::diagnosis::words;
 use crate::diagnosis::wrong_step::{Selector, WrongStep, differ};
+use crate::fact::Terms;
 use crate::oracle::allowed::{is_stale, log_after_snapshot};
 use crate::runner::internal::{Datum, Duty};
 use crate::trace::Description;
@@ -66,8 +67,16 @@ fn is_missing_from_bytes(step: &Step, variable: Variable) -> bool {
 pub(super) fn saves_all(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     let variable = [Term, Vote, Base, Log]
         .into_iter()
-        .find(|variable| is_missing_from_bytes(step, *variable) && is_saved(step, *variable))?;
-    let what = format!("saved its state, but the saved bytes do not have its value of {}", group.name(variable));
+        .find(|variable| is_missing_from_bytes(step, *variable) && is_saved(step, *variable));
+    // Only `Inspect` shows the saved term of the snapshot reliably.
+    let (saved, _) = step.outputs.saved?;
+    let lacks_term = group.terms == Terms::Rust
+        && saved.base_index > 0
+        && step.after.term_at(saved.base_index).is_some_and(|term| term != saved.base_term);
+    let name = variable
+        .map(|variable| group.name(variable))
+        .or(lacks_term.then(|| group.terms.variable("last_included_term")))?;
+    let what = format!("saved its state, but the saved bytes do not have its value of {name}");
     // Without one value, the others are often decoded wrongly, too.
     let wrong = WrongStep::doubtful(step, Duty::SaveAll, what)
         .at([Selector::Encoded, Selector::Saved])
@@ -209,6 +218,8 @@ pub(super) fn compacts(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     let wrong = WrongStep::certain(step, Duty::CompactLog, what)
         .logs(wrong_index, [before, &expected, after])
         .values(&group.name(Base), before.base_index(), expected.base_index(), after.base_index())
+        // The function that cuts the log need not know whether a snapshot is old.
+        .at((after.base_index() < before.base_index() && group.terms == Terms::Rust).then_some(Selector::Beside(Log)))
         .at([Selector::Changed(Log), Selector::Changed(Base)])
         .using(step.messages().chain([step.memory(Base), step.memory(Log), Datum::LeaderLogs]))
         .spoiling([step.memory(Log), step.memory(Base), Datum::Snapshot(step.server.server)]);

@@ -9,7 +9,8 @@ use crate::oracle::allowed::Append;
 use crate::runner::Actor;
 use crate::runner::internal::Datum;
 use crate::trace::internal::{
-    Access, Act, Call, Description, Effect, Progress, ReplyDescription, Role, RpcKind, SavedState, Usage, Variable,
+    Access, Act, Argument, Call, Description, Effect, Progress, ReplyDescription, Role, RpcKind, SavedState, Usage,
+    Variable,
 };
 
 /// The variables of a server. Those that raftlab cannot read are none.
@@ -252,6 +253,12 @@ impl Step {
     /// Returns the statement that has sent the request or the reply of a call.
     pub(in crate::diagnosis) fn message(&self, call: Call) -> Option<&Statement> {
         self.statements.iter().find(|statement| [Shown::Request(call), Shown::Reply(call)].contains(&statement.shown))
+    }
+
+    /// Returns the statement that has set a field of that message.
+    pub(in crate::diagnosis) fn writer_of(&self, call: Call, wanted: Argument) -> Option<&[SourcePlace]> {
+        let (Effect::Sends(fields) | Effect::Answers(fields)) = &self.message(call)?.act.effect else { return None };
+        fields.iter().find(|(field, _)| *field == wanted).map(|(_, stack)| &stack[..])
     }
 
     /// Returns the last statement that changes a variable.

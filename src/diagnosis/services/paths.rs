@@ -8,7 +8,6 @@ use super::operations::Request;
 use crate::base::{Incarnation, Index, Instant, SourcePlace};
 use crate::cluster::Waiter;
 use crate::diagnosis::explainer::Explainer;
-use crate::fact::Terms;
 use crate::runner::Actor;
 use crate::runner::internal::{Change, Diagnosis, Location};
 use crate::sources::Line;
@@ -157,7 +156,7 @@ impl<'a> Explainer<'a> {
     pub(super) fn at_handler(&self, path: &[&Access], at: Instant, says: &str) -> Option<Location> {
         // In Rust, the registered closure often only calls the function that does the work.
         let outermost = path.last()?.stack.last()?;
-        let only_calls = *self.terms == Terms::Rust
+        let only_calls = self.is_rust()
             && path.iter().filter(|access| access.stack.len() > 1).all(|access| access.stack.last() == Some(outermost));
         let place = path.last()?.stack.iter().nth_back(usize::from(only_calls)).unwrap_or(outermost);
         self.at_place(place, Some(at), says)

@@ -4,8 +4,9 @@ use crate::base::OrderBy as _;
 use crate::debugger::Value;
 use crate::probes::shown::{Shown, UNKNOWN};
 
-/// Maximum number of bytes in a summary.
+/// Maximum number of bytes in a summary, and of elements of a list that has a text there.
 const SUMMARY: usize = 200;
+const ELEMENTS: usize = 16;
 
 /// Maximum number of nested values.
 const DEPTH: usize = 12;
@@ -24,7 +25,8 @@ pub(super) fn is_whole(text: &str) -> bool {
 
 impl Summary {
     pub(super) fn of(value: &dyn Shown) -> Summary {
-        let text = Some(value.text(SUMMARY)).filter(|text| is_whole(text) && !text.contains(UNKNOWN));
+        let is_short = value.length().is_none_or(|length| length <= ELEMENTS);
+        let text = is_short.then(|| value.text(SUMMARY)).filter(|text| is_whole(text) && !text.contains(UNKNOWN));
         Summary { text, length: value.length().map(|length| length as u64) }
     }
 

@@ -36,7 +36,7 @@ pub(crate) fn rewrite(sources: &[Source], omitted: &Omitted) -> (Vec<Source>, Ta
     let mut table = Table {
         sources: sources.to_vec(),
         fields: roles.names(),
-        with_raft: roles.functions_with_raft(),
+        parameters: roles.parameters(sources),
         ..Table::default()
     };
     let mut copies = Vec::new();

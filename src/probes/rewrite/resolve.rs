@@ -7,6 +7,7 @@ use syn::spanned::Spanned as _;
 use syn::{Block, Expr, ExprMethodCall, ExprStruct, FnArg, Member, Pat, Stmt};
 
 use super::items::{FieldId, Function, FunctionId, Items, PERSISTER, TypeId, last_name};
+use crate::sources::rust_syntax::is_changing;
 use crate::sources::walk::{Node, children};
 
 /// The methods of the standard library whose result refers to their receiver, or to a part of it.
@@ -389,6 +390,7 @@ impl Resolver<'_> {
 
     fn method_call(&mut self, call: &ExprMethodCall) -> Meaning {
         let mut meaning = self.expression(&call.receiver);
+        let last_read = self.resolved.mentions.len().checked_sub(1);
         let name = call.method.to_string();
         // A list of the crate's values has the methods of the list.
         let is_list = matches!(*call.receiver, Expr::Field(_))
@@ -412,6 +414,11 @@ impl Resolver<'_> {
         if let Some(function) = function {
             self.resolved.own_calls.insert(std::ptr::from_ref(call).addr());
             return self.result_of(function);
+        }
+        if let Some(position) = last_read.filter(|_| is_changing(call) && matches!(*call.receiver, Expr::Field(_)))
+            && let Some(field) = meaning.path.last()
+        {
+            self.resolved.mentions[position].2 = Mention::Assigns(*field);
         }
         if meaning.holds == Some(PERSISTER) && name == "state" {
             self.mention(call.method.span(), Mention::Restores);

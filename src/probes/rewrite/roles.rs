@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use super::items::{FieldId, Items, PERSISTER, PROGRESS, TypeId};
 use super::resolve::{Input, Meaning, Mention, Resolved, Setting};
 use crate::probes::table::{ARGUMENTS, MessageField, Use, VARIABLES};
+use crate::sources::{Parameters, Source};
 use crate::trace::{RpcKind, Variable};
 
 pub(super) struct Roles<'a> {
@@ -177,16 +178,32 @@ impl<'a> Roles<'a> {
         })
     }
 
-    /// Returns the file and the line of each function from which the term can be reached.
-    pub(super) fn functions_with_raft(&self) -> Vec<[usize; 2]> {
+    /// Returns whether a type is a message between Rafts, or a part of a reply. The parts of a request are also those of the log.
+    fn is_message(&self, own: TypeId) -> bool {
+        self.arguments.iter().any(|(field, argument)| {
+            let message = self.items.fields[*field].owner;
+            let is_part = self.items.fields.iter().any(|other| other.owner == message && other.holds == Some(own));
+            message == own || argument.is_reply && is_part && self.items.is_struct(own)
+        })
+    }
+
+    pub(super) fn parameters(&self, sources: &[Source]) -> Vec<Parameters> {
         let [term, ..] = &self.variables;
         let mut found = Vec::new();
         for function in &self.items.functions {
-            let mut types =
-                function.signature.inputs.iter().map(|parameter| self.items.type_of_parameter(function, parameter));
-            if types.any(|holds| !self.items.fields_within(holds).is_disjoint(term)) {
-                found.push([function.file, function.signature.ident.span().start().line]);
-            }
+            let types = Vec::from_iter(
+                function
+                    .signature
+                    .inputs
+                    .iter()
+                    .filter_map(|parameter| self.items.type_of_parameter(function, parameter)),
+            );
+            found.push(Parameters {
+                file: sources[function.file].name(),
+                line: function.signature.ident.span().start().line as u32,
+                has_raft: types.iter().any(|own| !self.items.fields_within(Some(*own)).is_disjoint(term)),
+                has_message: types.iter().any(|own| self.is_message(*own)),
+            });
         }
         found
     }

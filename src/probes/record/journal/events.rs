@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use super::state::{Journal, PLACES, Task, stack_at};
 use crate::base::{Incarnation, Instant};
+use crate::debugger::Event::{Compares, Decides, Round, Sets};
 use crate::probes::record::debug_text::Summary;
 use crate::probes::record::follower::{Notice, Phase, Recorder, Running};
 use crate::probes::table::{ARGUMENTS, Use, site, table};
 use crate::sim::{self};
 use crate::trace::internal::{
-    Access, Act, Argument, Awaited, Blocked, ClientMessage, Effect, Event, Heard, History, RpcKind, Sink, Stack, Usage,
-    Work,
+    Access, Act, Argument, Awaited, Blocked, ClientMessage, Effect, Event, Heard, History, RpcKind, Stack, Usage, Work,
 };
 
 /// Number of last calls that are remembered.
@@ -19,7 +19,13 @@ const CALLS: usize = 100_000;
 impl Journal {
     fn hear(&mut self, running: &Running, heard: Option<Heard>) {
         let history = &mut self.task(running).history;
-        *history = History { heard, read_turn: Stack::default(), read_log: Stack::default(), ..history.clone() };
+        *history = History {
+            heard,
+            read_turn: Stack::default(),
+            read_log: Stack::default(),
+            stale_source: None,
+            ..history.clone()
+        };
     }
 
     fn wait(&mut self, running: &Running, wait: Option<sim::Wait>) {
@@ -125,10 +131,15 @@ impl Recorder for Journal {
                 );
             }
             Notice::Receives(call) => self.hear(running, self.calls.get(&call).copied().filter(|heard| heard.is_reply)),
+            Notice::Probe(number, ..) if matches!(site(number).event, Some(Compares | Decides | Sets | Round)) => {}
             Notice::Probe(number, phase, values) => {
                 let (own, Some(server)) = (site(number), running.server) else { return };
                 let value = || {
-                    values.first().filter(|_| !own.uses.is_empty()).map(|value| Summary::of(*value)).unwrap_or_default()
+                    values
+                        .first()
+                        .filter(|_| own.writes_variable())
+                        .map(|value| Summary::of(*value))
+                        .unwrap_or_default()
                 };
                 if own.uses.first().is_some_and(|(_, usage)| *usage == Use::EntersRaft) {
                     self.task(running).raft_frame = running.frames.last().copied().unwrap_or(0);
@@ -202,6 +213,12 @@ impl Recorder for Journal {
                 let approves = description.approves();
                 self.calls.entry(call.number).and_modify(|heard| *heard = Heard { is_reply: true, approves, ..*heard });
                 self.arrive(at, call.from, self.calls.get(&call.number).copied());
+            }
+            Event::StateChanged { server, term, .. } => {
+                let server = self.server(server);
+                if std::mem::replace(&mut server.term, term) != term {
+                    server.stale = None;
+                }
             }
             Event::SnapshotTaken { server, .. } => self.arrive(at, server, None),
             Event::Crashed { server } => self.tasks.retain(|_, task| task.server != Some(server)),

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use super::fields;
 use super::state::{Journal, Task};
 use crate::cluster::{Wait, Waiter};
-use crate::probes::record::follower::{Phase, Recorder, Running};
+use crate::probes::record::follower::{Phase, Running};
 use crate::probes::shown::{Shown, UNKNOWN};
 use crate::probes::table::{Use, site};
-use crate::trace::internal::{Access, ClientMessage, Effect, Event, Sink, Stack, Usage, Work};
+use crate::trace::internal::{Access, ClientMessage, Effect, Event, Stack, Usage, Work};
 use crate::trace::{EntryOrigin, Writer};
 
 impl Journal {

@@ -6,10 +6,10 @@ use std::rc::Rc;
 
 use rustc_hash::FxHashMap;
 
-use crate::base::{Incarnation, Instant, SourcePlace};
+use crate::base::{Incarnation, Instant, SourcePlace, Term};
 use crate::cluster::{Parked, Wait};
 use crate::probes::record::debug_text::Summary;
-use crate::probes::record::follower::{Recorder, Running};
+use crate::probes::record::follower::Running;
 use crate::probes::table::{MessageField, VARIABLES, site};
 use crate::sim::{self, Place};
 use crate::trace::ClientCall;
@@ -21,12 +21,12 @@ pub(super) const PLACES: usize = 16;
 
 pub(crate) struct Journal {
     pub(super) sink: Rc<RefCell<dyn Sink>>,
-    pub(super) tasks: BTreeMap<u32, Task>,
-    pub(super) servers: BTreeMap<Incarnation, Server>,
+    pub(super) tasks: FxHashMap<u32, Task>,
+    pub(super) servers: FxHashMap<Incarnation, Server>,
     /// The calls between Rafts, by their numbers.
     pub(super) calls: BTreeMap<u64, Heard>,
-    /// By their sites, and the line of the innermost one.
-    pub(super) stacks: FxHashMap<(Vec<u32>, u32), Stack>,
+    /// By the line of the innermost place, and then by their sites.
+    pub(super) stacks: FxHashMap<u32, FxHashMap<Vec<u32>, Stack>>,
     /// The old value of each write that has begun.
     pub(super) old_values: FxHashMap<u32, Summary>,
     pub(super) old_texts: FxHashMap<u32, String>,
@@ -47,6 +47,8 @@ pub(super) struct Task {
     pub(super) raft_frame: u64,
     /// Where it has taken a message from Raft, until it is done with that.
     pub(super) taker: Option<Stack>,
+    /// Where it has last read its message.
+    pub(super) read_message: Stack,
     /// Where its current poll has begun.
     pub(super) began: Stack,
     pub(super) parked: Option<(Stack, Option<sim::Wait>, Instant)>,
@@ -61,6 +63,9 @@ pub(super) struct Server {
     pub(super) filled: Vec<(MessageField, Stack)>,
     /// The frame that has last filled in a reply, and its last statement.
     pub(super) answer: (u64, Stack),
+    pub(super) term: Term,
+    /// The place of a write that has stored an approving reply of an earlier term in this one, and the statement that has read the reply.
+    pub(super) stale: Option<(SourcePlace, (Stack, Heard))>,
     pub(super) has_started: bool,
     /// Number of bytes that were read of its service's collections, and whether a change of these is unknown.
     pub(super) read_bytes: usize,
@@ -108,12 +113,15 @@ impl Journal {
 
     pub(super) fn stack_with_line(&mut self, sites: &[u32], line: u32) -> Stack {
         let sites = &sites[sites.len().saturating_sub(PLACES)..];
-        let make = || {
-            let mut places = Vec::from_iter(sites.iter().rev().map(|number| site(*number).place.clone()));
-            places.iter_mut().take(1).for_each(|innermost| innermost.line = line);
-            places.into()
-        };
-        self.stacks.entry((sites.to_vec(), line)).or_insert_with(make).clone()
+        let stacks = self.stacks.entry(line).or_default();
+        if let Some(known) = stacks.get(sites) {
+            return known.clone();
+        }
+        let mut places = Vec::from_iter(sites.iter().rev().map(|number| site(*number).place.clone()));
+        if let Some(innermost) = places.first_mut() {
+            innermost.line = line;
+        }
+        stacks.entry(sites.to_vec()).or_insert(places.into()).clone()
     }
 
     pub(super) fn task(&mut self, running: &Running) -> &mut Task {

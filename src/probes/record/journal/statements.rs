@@ -4,21 +4,23 @@ use super::state::Journal;
 use crate::base::Incarnation;
 use crate::probes::record::debug_text::Summary;
 use crate::probes::record::follower::Running;
-use crate::probes::shown::Shown;
 use crate::probes::table::{Site, Use, VARIABLES, table};
-use crate::trace::internal::{Effect, Stack, Usage, Variable};
+use crate::trace::internal::{Effect, RpcKind, Stack, Usage, Variable};
 
 impl Journal {
     pub(super) fn statement(&mut self, running: &Running, server: Incarnation, own: &Site) {
         let stack = self.stack(&running.sites);
         let frame = running.frames.last().copied().unwrap_or(0);
-        self.add_access(running, &stack, Usage::Reads, None);
+        if !own.uses.iter().any(|(_, usage)| matches!(usage, Use::Reads(_))) {
+            self.add_access(running, &stack, Usage::Reads, None);
+        }
         for &(line, usage) in &own.uses {
             match usage {
                 Use::Reads(variable) => self.read(running, &stack, variable),
                 Use::ReadsRequest | Use::ReadsReply => {
                     if self.history(running).heard.is_some_and(|heard| heard.is_reply == (usage == Use::ReadsReply)) {
                         self.add_access(running, &stack, Usage::ReadsMessage, None);
+                        self.task(running).read_message = stack.clone();
                     }
                 }
                 Use::Fills(field) => {
@@ -57,9 +59,26 @@ impl Journal {
         }
     }
 
+    /// Notes whether a write stores a vote of an earlier term, or adds to such a value.
+    fn note_source(&mut self, running: &Running, own: &Site) -> Option<()> {
+        let heard = self.history(running).heard.filter(|heard| heard.approves && heard.kind == RpcKind::RequestVote)?;
+        let read = self.task(running).read_message.clone();
+        let server = self.server(running.server?);
+        if heard.term? < server.term {
+            server.stale = (!read.is_empty()).then(|| (own.place.clone(), (read, heard)));
+            return Some(());
+        }
+        let (_, source) = server.stale.clone().filter(|(place, _)| *place == own.place)?;
+        self.task(running).history.stale_source = Some(source);
+        Some(())
+    }
+
     pub(super) fn write(&mut self, running: &Running, own: &Site, old: &Summary, new: &Summary) {
         let stack = self.stack_with_line(&running.sites, own.line);
         self.add_access(running, &stack, Usage::Writes, None);
+        if !own.fields.is_empty() && !own.writes_variable() {
+            self.note_source(running, own);
+        }
         for (_, usage) in &own.uses {
             let Use::Writes(number) = *usage else { continue };
             self.add_access(running, &stack, Usage::Writes, Some(number));
