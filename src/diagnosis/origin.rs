@@ -65,7 +65,7 @@ impl Explainer<'_> {
     }
 
     /// Returns the statements of a step that have made a message for the service, the last one first.
-    fn makers<'s>(&'s self, step: &'s Step) -> impl Iterator<Item = &'s [SourcePlace]> {
+    pub(super) fn makers<'s>(&'s self, step: &'s Step) -> impl Iterator<Item = &'s [SourcePlace]> {
         let stacks = step.accesses.iter().rev().map(|access| &access.stack[..]);
         stacks.filter_map(|stack| Some(&stack[stack.iter().position(|place| self.line_is(place, makes_message))?..]))
     }

@@ -191,6 +191,13 @@ impl Explainer<'_> {
             Selector::Saved => {
                 choice(&last(|effect| matches!(effect, Effect::Saves))?.act.stack, did("saved its state"))
             }
+            Selector::CalledSave => {
+                let stack = &last(|effect| matches!(effect, Effect::Saves))?.act.stack;
+                choice(
+                    self.outside(stack, |line| line.owner.only_saves && line.owner.has_parameters),
+                    did("saved its state"),
+                )
+            }
             Selector::Encoded if !step.outputs.has_saved || !self.encodes_state => None,
             // A state in Rust is encoded as a whole, and not value by value.
             Selector::Encoded if self.is_rust() => self.encoding(step),
@@ -200,7 +207,15 @@ impl Explainer<'_> {
             }
             Selector::Delivered => {
                 let statement = last(|effect| matches!(effect, Effect::Applies(_)))?;
-                choice(&statement.act.stack, did("gave a message to its service"))
+                // In Rust, a borrow must end before the send, so another function often makes the message.
+                let sender = statement.act.stack.first()?;
+                let maker = self.makers(step).find(|stack| {
+                    self.is_rust() && stack.get(1).is_some_and(|caller| self.are_in_one_function(caller, sender))
+                });
+                match maker {
+                    Some(stack) => choice(stack, did("made a message for its service")),
+                    None => choice(&statement.act.stack, did("gave a message to its service")),
+                }
             }
             // `follow` finds these in other steps.
             Selector::Stored(_)
@@ -233,7 +248,11 @@ impl Explainer<'_> {
     fn callers<'s>(&self, statement: &'s Statement) -> &'s [SourcePlace] {
         let is_chosen =
             matches!(statement.act.effect, Effect::Writes { variable: Variable::Role | Variable::Match(_), .. });
-        self.outside(&statement.act.stack, |line| is_chosen && line.syntax.assigns_parameter)
+        // In Rust, the same holds for a small function that raises an index.
+        let is_index =
+            matches!(statement.act.effect, Effect::Writes { variable: Variable::Commit | Variable::Next(_), .. });
+        let only_raises = |line: &Line<'_>| self.is_rust() && is_index && line.is_in_small_function();
+        self.outside(&statement.act.stack, |line| line.syntax.assigns_parameter && (is_chosen || only_raises(line)))
     }
 
     /// Returns whether the function of a line has added entries in a step.
@@ -315,6 +334,14 @@ impl Explainer<'_> {
             let says =
                 format!("a check is missing: {server} acted in term {term} on a reply to a request of term {old}");
             return choice(check, says);
+        }
+        let is_refusal = history.heard.is_some_and(|heard| heard.is_reply && !heard.approves);
+        if self.is_rust()
+            && is_refusal
+            && step.begins_to_lead()
+            && let Some(check) = self.check_of_reply(step, statement)
+        {
+            return choice(check, format!("{server} went on here, although the reply had refused its vote"));
         }
         if let Some((stack, heard)) = &history.stale_source
             && (heard.kind == RpcKind::RequestVote) == statement.changed(Variable::Role).is_some()

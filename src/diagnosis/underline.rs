@@ -16,6 +16,9 @@ impl Explainer<'_> {
         if !wrong.is_certain || !self.callees(step, place).is_empty() {
             return false;
         }
+        if self.is_rust() && !self.computes_itself(step, place) {
+            return false;
+        }
         match *selector {
             Selector::Changed(variable) | Selector::Decided(variable) => changing(step, variable)
                 .is_some_and(|statement| self.is_wrong_change(wrong, statement, variable, place)),
@@ -30,6 +33,21 @@ impl Explainer<'_> {
             }
             _ => false,
         }
+    }
+
+    /// Returns whether a line in Rust has none of its values from an earlier line or a caller, which could be the wrong one. A message
+    /// is known to be right.
+    fn computes_itself(&self, step: &Step, place: &SourcePlace) -> bool {
+        let Some(line) = self.line(place) else { return false };
+        let is_borrow = |number: &u32| self.line_is(&SourcePlace::new(line.file, *number), |input| input.syntax.locks);
+        let reads_variable = |access: &Access| access.usage == Usage::Reads && access.variable.is_some();
+        // If a line stores a constant, its condition is wrong.
+        let has_value = step
+            .accesses
+            .iter()
+            .filter(|access| access.stack[0] == *place)
+            .any(|access| access.usage == Usage::ReadsMessage || reads_variable(access));
+        has_value && !line.syntax.assigns_parameter && line.syntax.inputs.iter().all(is_borrow)
     }
 
     fn is_wrong_change(

@@ -50,6 +50,8 @@ pub(super) enum Selector {
     /// The first `Decode` of the function that should restore this variable.
     Decoded(Variable),
     Saved,
+    /// The same, or its caller if that has chosen what to save.
+    CalledSave,
     /// The last one that has encoded a value for that.
     Encoded,
     Restored,

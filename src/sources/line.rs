@@ -32,7 +32,11 @@ impl Line<'_> {
 
     /// Returns whether the line's function is so small that it only does what its caller has decided.
     pub fn is_in_helper(&self) -> bool {
-        self.owner.size <= SMALL && !self.is_guarded()
+        self.is_in_small_function() && !self.is_guarded()
+    }
+
+    pub(crate) fn is_in_small_function(&self) -> bool {
+        self.owner.size <= SMALL
     }
 
     /// Returns whether the line is in a small function with at most one assignment.

@@ -67,16 +67,8 @@ fn is_missing_from_bytes(step: &Step, variable: Variable) -> bool {
 pub(super) fn saves_all(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     let variable = [Term, Vote, Base, Log]
         .into_iter()
-        .find(|variable| is_missing_from_bytes(step, *variable) && is_saved(step, *variable));
-    // Only `Inspect` shows the saved term of the snapshot reliably.
-    let (saved, _) = step.outputs.saved?;
-    let lacks_term = group.terms == Terms::Rust
-        && saved.base_index > 0
-        && step.after.term_at(saved.base_index).is_some_and(|term| term != saved.base_term);
-    let name = variable
-        .map(|variable| group.name(variable))
-        .or(lacks_term.then(|| group.terms.variable("last_included_term")))?;
-    let what = format!("saved its state, but the saved bytes do not have its value of {name}");
+        .find(|variable| is_missing_from_bytes(step, *variable) && is_saved(step, *variable))?;
+    let what = format!("saved its state, but the saved bytes do not have its value of {}", group.name(variable));
     // Without one value, the others are often decoded wrongly, too.
     let wrong = WrongStep::doubtful(step, Duty::SaveAll, what)
         .at([Selector::Encoded, Selector::Saved])
@@ -93,6 +85,7 @@ pub(super) fn saves_snapshot(step: &Arc<Step>, group: &Group) -> Option<WrongSte
     let what = format!("saved a log that begins after index {base}, but not the snapshot through that index");
     let wrong = WrongStep::doubtful(step, Duty::SaveSnapshot, what)
         .row("snapshot", format!("{size} bytes are saved"))
+        .at((group.terms == Terms::Rust && step.change_of(Base).is_some()).then_some(Selector::CalledSave))
         .at([Selector::Beside(Base)])
         .also_at(
             member.last_rebase.as_ref().filter(|last| last.boots()),

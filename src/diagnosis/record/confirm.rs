@@ -3,7 +3,7 @@
 
 use std::mem::discriminant;
 
-use super::step::{State, Statement, Step};
+use super::step::{Input, State, Statement, Step};
 use crate::base::ServerId;
 use crate::trace::Variable::{self, Applied, Base, Commit, Log, Match, Next, Role, Term, Timer, Vote};
 use crate::trace::internal::Effect;
@@ -18,7 +18,9 @@ pub(super) fn confirm_writes(step: &mut Step) {
     }
     let servers = step.after.progress.len();
     let first = step.server.server.number() / servers.max(1) * servers;
-    let of_followers = (first..first + servers).map(ServerId::new).flat_map(|peer| [Match(peer), Next(peer)]);
+    // A new leader can die before it has shown its followers.
+    let peers = (first..first + servers).map(ServerId::new).chain(replying(step).filter(|_| servers == 0));
+    let of_followers = peers.flat_map(|peer| [Match(peer), Next(peer)]);
     let mut changes = vec![Vec::new(); step.statements.len()];
     // Before its start, a server has no state.
     for variable in
@@ -38,6 +40,11 @@ pub(super) fn confirm_writes(step: &mut Step) {
             step.statements.push(statement.clone());
         }
     }
+}
+
+/// Returns the server whose reply is all that a step has got.
+fn replying(step: &Step) -> Option<ServerId> {
+    if let [Input::Reply(rpc)] = step.inputs[..] { Some(rpc.call.to) } else { None }
 }
 
 fn value(state: &State, variable: Variable) -> Option<u64> {
@@ -72,6 +79,11 @@ fn changes_of(step: &Step, variable: Variable) -> Vec<Write> {
                 if old == new { may_be_it.then_some((position, whole)) } else { Some((position, lengths)) }
             };
             writes.filter_map(confirmed).collect()
+        }
+        // Nobody has inspected a server after the statements that precede its panic.
+        Commit | Next(_) if before == after && !step.is_whole => {
+            let is_own = variable == Commit || replying(step).map(Next) == Some(variable);
+            writes.filter(|(_, [old, new])| is_own && new.is_some() && before.is_none_or(|_| *old == before)).collect()
         }
         _ if before == after => vec![],
         Role | Timer => writes.map(|(position, _)| (position, whole)).collect(),

@@ -139,7 +139,9 @@ impl Recorder {
         for step in steps {
             self.count += 1;
             let is_whole = step.is_whole && !is_cut(step.server.server);
-            self.keep(Arc::new(Step { number: self.count, is_whole, ..step }));
+            let mut step = Step { number: self.count, is_whole, ..step };
+            confirm::confirm_writes(&mut step);
+            self.keep(Arc::new(step));
         }
         if self.now > self.until {
             self.servers.retain(|_, server| server.open.is_some());

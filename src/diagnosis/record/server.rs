@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use rustc_hash::FxBuildHasher;
 
-use super::confirm::confirm_writes;
 use super::step::{Accepted, Delivery, Input, Outputs, Rpc, Shown, State, Statement, Step};
 use crate::base::{Command, Incarnation, Index, Instant};
 use crate::oracle::TermRuns;
@@ -84,9 +83,7 @@ impl Server {
             self.last = Arc::new(state);
         }
         self.unanswered = 0;
-        let mut step = Step { after: self.last.clone(), is_whole, ..step };
-        confirm_writes(&mut step);
-        Some(step)
+        Some(Step { after: self.last.clone(), is_whole, ..step })
     }
 
     fn readable_state(&self) -> State {

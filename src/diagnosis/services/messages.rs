@@ -67,7 +67,11 @@ impl Message {
     }
 
     pub(super) fn has_fields(&self) -> bool {
-        !self.fields.is_empty()
+        !self.fields.is_empty() && !self.is_opaque()
+    }
+
+    fn is_opaque(&self) -> bool {
+        matches!(&self.fields[..], [whole] if whole.name.is_empty() && whole.path.is_empty())
     }
 
     /// `wanted` has the form of [`Operation::value`].
@@ -108,9 +112,7 @@ impl Operations {
         }
 
         // In a message that raftlab cannot decode, the value of a read looks like an error.
-        if !operation.is_write
-            && matches!(&message.fields[..], [whole] if whole.name.is_empty() && whole.path.is_empty())
-        {
+        if !operation.is_write && message.is_opaque() {
             return None;
         }
         // Values and numbers also differ between two successes. Flags and other texts do not.
