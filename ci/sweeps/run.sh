@@ -51,6 +51,9 @@ case "$*" in
         cargo run --release --manifest-path labs/libraries/raft-rs/Cargo.toml -- "${play[@]}"
         # openraft is known to break this rule; see its README.md.
         cargo run --release --manifest-path labs/libraries/openraft/Cargo.toml -- "${play[@]}" --rules all,-durable-acknowledgements
+        for manifest in labs/libraries/*/Cargo.toml; do
+            cargo run --release --manifest-path "$manifest" -- replay 2B/basic-agree --iteration 1 --code 1.0 2>&1 | grep 'recording has not changed the run'
+        done
         exit 0
         ;;
 esac

@@ -331,6 +331,10 @@ fn of_raft(explainer: &Explainer<'_>, finding: &Finding, test: &Test, history: &
 /// Adds the statements that have produced the data of a finding. A panic has none, but can have read an `index`.
 fn with_origins(explainer: &Explainer<'_>, mut found: Diagnosis, finding: &Finding, index: Option<Datum>) -> Diagnosis {
     let mut data = finding.data();
+    // Without the writes, a save or a delivery would take the blame for any value. A library has no other lines.
+    if explainer.encodes_state && explainer.steps.iter().all(|step| explainer.lacks_statements(step)) {
+        data.retain(|datum| matches!(datum, Datum::Request(_)));
+    }
     // A save is right more often than the value that it gets.
     data.order_by_key(|datum| matches!(datum, Datum::Saved(..)));
     for mut origin in data.iter().filter_map(|datum| explainer.origin_of(*datum, finding.at.unwrap_or_default())) {

@@ -192,11 +192,9 @@ impl Explainer<'_> {
             if self.is_rust() { access.stack.contains(innermost) } else { access.stack[0] == *innermost }
         };
         step.accesses.iter().find(|access| access.is_to(Variable::Log) && is_there(access))?;
-        if self.is_rust()
-            && step.boots()
-            && step.after.applied < step.after.base()
-            && self.line_is(innermost, |line| line.owner.applies)
-        {
+        let is_in_applier = self.line_is(innermost, |line| line.owner.applies);
+        let begins_in_snapshot = step.boots() && step.after.applied < step.after.base();
+        if self.is_rust() && begins_in_snapshot && is_in_applier {
             let found = self.set_at_start(step, Variable::Applied)?;
             return self.at_place(
                 &found.stack[0],
@@ -214,12 +212,18 @@ impl Explainer<'_> {
                 last_index.is_some_and(|last| next.saturating_sub(1) > last)
             }
             Effect::Writes { variable: Variable::Commit, values: [before, Some(commit)] } => {
-                let falls_behind = Some(commit) < before.min(step.before.applied)
-                    && self.line_is(innermost, |line| line.owner.applies);
+                let falls_behind = Some(commit) < before.min(step.before.applied) && is_in_applier;
                 falls_behind || last_index.is_some_and(|last| commit > last)
             }
             _ => false,
         })?;
-        self.at_statement(statement, &format!("{}, just before the panic", change(statement, self.terms)))
+        let says = format!("{}, just before the panic", change(statement, self.terms));
+        // Functions in Rust are shorter, so their size says less.
+        let stack =
+            self.outside(
+                &statement.act.stack,
+                |line| if self.is_rust() { line.is_in_setter() } else { line.is_in_helper() },
+            );
+        Some(self.at_place(stack.first()?, Some(statement.at), &says)?.by(statement.actor()))
     }
 }

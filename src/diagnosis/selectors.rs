@@ -172,13 +172,13 @@ impl Explainer<'_> {
                 let statement = step.message(call)?;
                 let stack = step.writer_of(call, wanted)?;
                 let part = if statement.shown == Shown::Reply(call) { "its reply to " } else { "" };
-                choice(stack, did(&format!("filled in {part}{}", CallId::from(call))))
+                choice(self.outside_of_reply(statement, stack), did(&format!("filled in {part}{}", CallId::from(call))))
             }
             Selector::Sent(call) => {
                 let statement = step.message(call)?;
                 let verb = if statement.shown == Shown::Reply(call) { "answered" } else { "sent" };
                 let says = did(&format!("{verb} {}", CallId::from(call)));
-                choice(self.outside(&statement.act.stack, Line::is_in_helper), says)
+                choice(self.outside(self.outside_of_reply(statement, &statement.act.stack), Line::is_in_helper), says)
             }
             Selector::Started(call) => {
                 let says = format!("this line started the {} that sent {}", self.task(), CallId::from(call));
@@ -253,6 +253,12 @@ impl Explainer<'_> {
             matches!(statement.act.effect, Effect::Writes { variable: Variable::Commit | Variable::Next(_), .. });
         let only_raises = |line: &Line<'_>| self.is_rust() && is_index && line.is_in_small_function();
         self.outside(&statement.act.stack, |line| line.syntax.assigns_parameter && (is_chosen || only_raises(line)))
+    }
+
+    /// In Rust, a function that only builds a reply stands for its caller.
+    fn outside_of_reply<'s>(&self, statement: &Statement, stack: &'s [SourcePlace]) -> &'s [SourcePlace] {
+        let is_reply = self.is_rust() && matches!(statement.shown, Shown::Reply(_));
+        self.outside(stack, |line| is_reply && line.is_in_accessor() && !line.owner.compares)
     }
 
     /// Returns whether the function of a line has added entries in a step.

@@ -134,7 +134,7 @@ impl Table {
         self.original_column(file, location.line() as usize, location.column() as usize) as u32
     }
 
-    pub(super) fn original_column(&self, file: usize, line: usize, mut column: usize) -> usize {
+    fn original_column(&self, file: usize, line: usize, mut column: usize) -> usize {
         for &[_, _, start, length] in self.insertions.iter().filter(|insertion| insertion[..2] == [file, line]) {
             if column > start {
                 column = column.saturating_sub(length).max(start);

@@ -8,7 +8,7 @@
 //! |---|---|
 //! | `package` | The package of the running program, and its files |
 //! | `listing` | The lines of a submission in Go or Rust, with their functions |
-//! | `line`, `syntax`, `rust_syntax` | What such a line and its function do |
+//! | `line`, `syntax`, `rust_syntax`, `rust_forms` | What such a line and its function do |
 //! | `functions` | Where an edit has moved the code of a function |
 //! | `manifest` | Generates the manifest of a crate that contains an implementation |
 //! | `cargo` | Starts cargo |
@@ -33,7 +33,8 @@ mod listing;
 mod manifest;
 mod package;
 mod prints;
-pub(crate) mod rust_syntax;
+pub(crate) mod rust_forms;
+mod rust_syntax;
 mod search;
 mod signs;
 mod syntax;

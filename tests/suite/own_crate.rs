@@ -1,7 +1,8 @@
-//! `raftlab` in a user's crate. `built` has the tests that compile one.
+//! `raftlab` in a user's crate. `built` and `probes` have the tests that compile one.
 #![cfg(unix)]
 
 mod built;
+mod probes;
 
 use std::fs;
 

@@ -7,7 +7,7 @@ use syn::spanned::Spanned as _;
 use syn::{Block, Expr, ExprMethodCall, ExprStruct, FnArg, Member, Pat, Stmt};
 
 use super::items::{FieldId, Function, FunctionId, Items, PERSISTER, TypeId, last_name};
-use crate::sources::rust_syntax::is_changing;
+use crate::sources::rust_forms::is_changing;
 use crate::sources::walk::{Node, children};
 
 /// The methods of the standard library whose result refers to their receiver, or to a part of it.

@@ -13,7 +13,7 @@ use super::writes::Write;
 use crate::debugger::Event;
 use crate::probes::record::Phase;
 use crate::probes::table::Use;
-use crate::sources::rust_syntax::{is_borrow, is_comparison, is_print};
+use crate::sources::rust_forms::{is_borrow, is_comparison, is_print};
 use crate::sources::walk::{Children, Node, children, walk};
 
 /// The variable with the `Frame` of a function.

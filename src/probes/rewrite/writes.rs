@@ -9,7 +9,7 @@ use super::resolve::Resolved;
 use crate::debugger::Event;
 use crate::probes::record::Phase;
 use crate::probes::table::Use;
-use crate::sources::rust_syntax::{assigned, is_changing};
+use crate::sources::rust_forms::{assigned, is_changing};
 
 /// The methods that may add an element, and return a reference to it.
 const INSERTING: [&str; 5] = ["or_default", "or_insert", "or_insert_with", "get_or_insert", "get_or_insert_with"];

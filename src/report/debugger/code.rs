@@ -3,6 +3,7 @@
 use super::outline::{Entry, entries, groups};
 use super::{Screen, cause_text, time_and_server};
 use crate::debugger::{Pause, Row, RowKind, Selection, Turn};
+use crate::fact::Terms;
 use crate::report::plain::line;
 use crate::report::units::count;
 
@@ -107,9 +108,7 @@ impl Screen<'_> {
             RowKind::Rounds(rounds) => format!("({} like those above)", count(rounds, "more round")),
             RowKind::Cut => "(too many statements; the rest is not recorded)".to_owned(),
             RowKind::Function if source.starts_with("func ") => format!("func {}", self.function(&row.place)),
-            RowKind::Function
-                if source.split(' ').any(|word| word == "fn") && *self.terms == crate::fact::Terms::Rust =>
-            {
+            RowKind::Function if source.split(' ').any(|word| word == "fn") && *self.terms == Terms::Rust => {
                 format!("fn {}", self.function(&row.place))
             }
             _ => line(source),

@@ -71,7 +71,7 @@ pub(crate) fn with_backtraces<T>(is_wanted: bool, play: impl FnOnce() -> T) -> T
 
 /// Stable Rust only gives the frames of a backtrace as text.
 fn backtrace() -> Box<[SourcePlace]> {
-    let text = format!("{}", std::backtrace::Backtrace::force_capture());
+    let text = std::backtrace::Backtrace::force_capture().to_string();
     text.lines().filter_map(|line| line.trim_start().strip_prefix("at ")).map(SourcePlace::parse).collect()
 }
 

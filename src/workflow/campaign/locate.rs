@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use rayon::prelude::*;
 
 use super::plan::Plan;
+use super::probed_crate::ProbedCrate;
 use crate::diagnosis::{Diagnoser, Problem};
 use crate::lab::Test;
 use crate::memory::{Change, Tracker};
@@ -76,7 +77,7 @@ pub(super) fn verify_fix(plan: &Plan, tracker: &mut Tracker, place: usize, is_in
         tracker.note_unverified(place);
         return;
     }
-    let probed = plan.subject.probed_crate(&plan.selection.options);
+    let probed = probed_crate(plan);
     let diagnoser = Diagnoser {
         config: &plan.config(),
         listing: &plan.subject.listing(),
@@ -103,6 +104,13 @@ pub(crate) fn best_examples(summary: &Summary, most: usize) -> Vec<Example<'_>> 
     unnamed.into_iter().take(most).chain(named).map(|symptom| (&symptom.result, &symptom.finding)).collect()
 }
 
+fn probed_crate(plan: &Plan) -> Option<ProbedCrate> {
+    let mut copy = plan.subject.probed_crate(&plan.selection.options)?;
+    // A line would break the progress bar.
+    copy.announces_build = !plan.output.quiet && !plan.output.progress;
+    Some(copy)
+}
+
 fn lines_in_plan(plan: &Plan, examples: &[Example<'_>], interrupted: &AtomicBool) -> Locations {
     // Reading the sources of a package in Rust takes a moment.
     if examples.is_empty() {
@@ -112,7 +120,7 @@ fn lines_in_plan(plan: &Plan, examples: &[Example<'_>], interrupted: &AtomicBool
     let gives_up = || interrupted.load(Ordering::Relaxed) && noticed.get_or_init(Instant::now).elapsed() >= GRACE;
     let config = &plan.config();
     let listing = &plan.subject.listing();
-    let probed = plan.subject.probed_crate(&plan.selection.options);
+    let probed = probed_crate(plan);
     let locator = Diagnoser {
         config,
         listing,

@@ -78,6 +78,7 @@ pub(crate) struct ProbedCrate {
     package: Package,
     /// The options that select the same labs and rules.
     options: Vec<String>,
+    pub(super) announces_build: bool,
 }
 
 /// A process has one crate, so it tries to build that once.
@@ -85,11 +86,15 @@ static BUILT: OnceLock<Result<ProbedProgram, String>> = OnceLock::new();
 
 impl ProbedCrate {
     pub(super) fn new(package: Package, options: &[String]) -> ProbedCrate {
-        ProbedCrate { package, options: options.to_vec() }
+        ProbedCrate { package, options: options.to_vec(), announces_build: true }
     }
 
     fn command(&self, task: Task, run: &Run, gives_up: &dyn Fn() -> bool) -> io::Result<(Command, TempPath)> {
-        let announce = || output::note("compiling a copy of your crate that records each statement");
+        let announce = || {
+            if self.announces_build {
+                output::note("compiling a copy of your crate that records each statement");
+            }
+        };
         let built = BUILT.get_or_init(|| build(&self.package, &announce, gives_up).map_err(|error| error.to_string()));
         let built = built.as_ref().map_err(|reason| io::Error::other(reason.clone()))?;
         let order =

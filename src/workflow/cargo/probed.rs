@@ -62,7 +62,7 @@ pub(crate) fn build(package: &Package, announce: &dyn Fn(), gives_up: &dyn Fn() 
     }
 
     let original = Crate::open(&package.folder).map_err(|failed| io::Error::other(failed.message))?;
-    let copy = Copy { profile: profile_of(&own, &original)?, top: entry.join("sources"), original };
+    let copy = CrateCopy { profile: profile_of(&own, &original)?, top: entry.join("sources"), original };
     announce();
     for folder in [&copy.top, &programs] {
         owned::remove_marked(folder)?;
@@ -90,14 +90,14 @@ fn profile_of(program: &Path, original: &Crate) -> io::Result<String> {
     }
 }
 
-struct Copy {
+struct CrateCopy {
     original: Crate,
     profile: String,
     /// The copy of its workspace.
     top: PathBuf,
 }
 
-impl Copy {
+impl CrateCopy {
     /// Other members of the workspace keep their paths and their times, so cargo does not compile them again.
     fn copy_folder(&self, below: &Path) -> io::Result<()> {
         let folder = self.original.workspace.join(below);
@@ -199,7 +199,7 @@ impl Copy {
     }
 
     fn compile(&self, target: &Path, gives_up: &dyn Fn() -> bool) -> io::Result<Outcome> {
-        let Copy { original, profile, .. } = self;
+        let CrateCopy { original, profile, .. } = self;
         let mut cargo = cargo();
         cargo.env("CARGO_BUILD_BUILD_DIR", &original.build_folder).env("CARGO_TARGET_DIR", target);
         cargo

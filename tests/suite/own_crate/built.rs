@@ -13,7 +13,7 @@ use crate::common::Ended;
 use crate::common::three_uses::{COMMIT, Edit, OwnRaft};
 use crate::crates::Crate;
 
-const RAFT: &str = "src/raft.rs";
+pub(super) const RAFT: &str = "src/raft.rs";
 const WINS: &str = "st.role = Role::Leader;";
 const FAST_HEARTBEATS: Edit = [RAFT, "HEARTBEAT_MS: u64 = 110", "HEARTBEAT_MS: u64 = 40"];
 const DOES_NOT_COMPILE: Edit = [RAFT, WINS, "st.role = Role::King;"];
@@ -28,7 +28,7 @@ const STORM: [Edit; 2] = [
     [RAFT, " || args.prev_log_index <= st.match_index[p]", ""],
 ];
 
-fn ticker(name: &'static str) -> Crate {
+pub(super) fn ticker(name: &'static str) -> Crate {
     with_ticker(Crate::new(name, &[]))
 }
 
@@ -40,13 +40,13 @@ fn with_ticker(own: Crate) -> Crate {
     own
 }
 
-fn edit(own: &Crate, [file, old, new]: [&str; 3]) {
+pub(super) fn edit(own: &Crate, [file, old, new]: [&str; 3]) {
     let text = fs::read_to_string(own.path(file)).unwrap();
     assert!(text.contains(old), "{file} lacks {old}");
     fs::write(own.path(file), text.replace(old, new)).unwrap();
 }
 
-fn undo(own: &Crate, [file, old, new]: Edit) {
+pub(super) fn undo(own: &Crate, [file, old, new]: Edit) {
     edit(own, [file, new, old]);
 }
 

@@ -49,15 +49,21 @@ impl Journal {
         self.use_collection(running, &stack, Usage::Writes, address);
         let Work::Entry(_) = self.access(running, &stack, Usage::Writes, None).work? else { return None };
         let server = self.server(running.server?);
-        let text = value
-            .filter(|_| server.read_bytes < fields::BUDGET)
-            .map_or_else(|| UNKNOWN.to_owned(), |value| value.text(fields::LARGEST));
+        let Some(text) = value.filter(|_| server.read_bytes < fields::BUDGET).map(|value| value.text(fields::LARGEST))
+        else {
+            server.has_unknown_change = true;
+            return None;
+        };
+        // A collection without `Debug` never shows a key, so nothing relies on its changes.
+        if text == UNKNOWN {
+            return None;
+        }
         server.read_bytes += text.len();
         match phase {
             Phase::First => _ = self.old_texts.insert(number, text),
             Phase::Index => {}
             Phase::Last => {
-                let old = self.old_texts.remove(&number).unwrap_or_else(|| UNKNOWN.to_owned());
+                let old = self.old_texts.remove(&number)?;
                 let changes = fields::changes(&own.labels[0], address, [&old, &text], Writer::Applier);
                 self.server(running.server?).has_unknown_change |= changes.is_none();
                 for change in changes? {
