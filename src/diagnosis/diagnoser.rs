@@ -221,7 +221,7 @@ impl Diagnoser<'_> {
         }
         if found.locations.is_empty() && found.step.is_none() {
             found = found.and(of_raft(&explainer, finding, test, history));
-        } else if let Some(panic) = Panic::of(finding, history) {
+        } else if let Some(panic) = Panic::of(finding, history, self.listing) {
             found.locations.truncate(2);
             found = found.and(explainer.lines_of_panic(&panic, finding));
         }
@@ -265,7 +265,7 @@ fn unregistered_type_of_service<'f>(finding: &'f Finding, test: &Test) -> Option
 fn of_raft(explainer: &Explainer<'_>, finding: &Finding, test: &Test, history: &History) -> Diagnosis {
     let chain = Chain::new(&history.steps, finding, test.servers, explainer.terms);
     let link = history.wrong.as_ref().and_then(|_| chain.missing_link(finding));
-    let panic = Panic::of(finding, history);
+    let panic = Panic::of(finding, history, explainer.listing);
     let old_snapshot = panic.as_ref().and_then(|panic| explainer.panic_at_old_snapshot(panic));
     let wrong = explainer.wrong;
     let at = finding.at.unwrap_or_default();

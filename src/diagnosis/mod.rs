@@ -15,7 +15,8 @@
 //! | `unwritten` | Recognises that a piece of the lab is not written yet |
 //! | `wrong_step`, `words` | Describe what both have found |
 //! | `cause`, `panic` | Follow the data of a finding back to the first wrong step |
-//! | `selectors`, `path`, `explainer` | Turn steps into lines |
+//! | `selectors`, `path`, `saves`, `restore`, `explainer` | Turn steps into lines |
+//! | `tasks` | Where a step in Rust has begun, and who holds a borrow |
 //! | `origin` | Follows a value back to its write in an earlier step |
 //! | `loss` | Decides whether a value that gob has lost has reached the wrong step |
 //! | `underline` | Decides whether a line has made a wrong value |
@@ -38,8 +39,10 @@ mod problems;
 mod record;
 mod replay;
 mod restore;
+mod saves;
 mod selectors;
 mod services;
+mod tasks;
 #[cfg(test)]
 mod tests;
 mod underline;

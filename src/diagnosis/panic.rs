@@ -1,16 +1,13 @@
 //! Follows a panic back to the values that have caused it.
 
-use std::collections::BTreeSet;
-
 use super::explainer::Explainer;
 use super::record::{Input, Statement, Step};
 use super::replay::History;
 use super::words::change;
 use crate::base::{ServerId, SourcePlace};
-use crate::cluster::Parked;
 use crate::fact::internal::Fact;
 use crate::runner::internal::{Datum, Diagnosis, Duty, Finding, Location};
-use crate::sources::Line;
+use crate::sources::{Line, Listing};
 use crate::trace::internal::{Access, Effect, Usage, Variable};
 
 pub(super) struct Panic<'a> {
@@ -22,12 +19,10 @@ pub(super) struct Panic<'a> {
 }
 
 impl<'a> Panic<'a> {
-    pub(super) fn of(finding: &'a Finding, history: &'a History) -> Option<Panic<'a>> {
+    pub(super) fn of(finding: &'a Finding, history: &'a History, listing: &Listing) -> Option<Panic<'a>> {
         let Fact::Panicked { place, message, .. } = finding.evidence.first()? else { return None };
-        // Statements have no columns.
-        let place = SourcePlace::parse(place);
-        let stack =
-            [&[SourcePlace::new(place.file.trim_start_matches("./"), place.line)], &history.callers[..]].concat();
+        let place = listing.line(place).map_or_else(|| SourcePlace::parse(place), |line| line.place());
+        let stack = [&[place], &history.callers[..]].concat();
         // Go takes a moment to print its stack, so the very last step is usually empty.
         let mut own = history.steps.iter().rev().filter(|step| finding.servers.contains(&step.server.server));
         let step = own.find(|step| !step.accesses.is_empty()).map(|step| &**step);
@@ -135,29 +130,6 @@ impl Explainer<'_> {
             .line(self.at_place(innermost, finding.at, "this line panicked with the value that its function got"))
             .function(panic.step.and_then(|step| self.at_callee(step, statement, &panic.stack)));
         Some(found.line(own.get(1).and_then(|caller| self.at_caller(caller, statement, finding.at))))
-    }
-
-    /// Returns the `.await`s at which tasks of a server wait with a borrow, if its panic is about one.
-    pub(super) fn held_borrow(&self, finding: &Finding, parked: &[Parked]) -> Option<Diagnosis> {
-        finding.evidence.iter().find(|fact| matches!(fact, Fact::BorrowHeld { .. } | Fact::CalledBackOrHeld { .. }))?;
-        let mut found = Diagnosis::UNKNOWN;
-        let mut candidates = BTreeSet::new();
-        for task in parked.iter().filter(|task| task.server.is_some_and(|life| finding.servers.contains(&life.server)))
-        {
-            candidates.extend(self.line(&task.stack[0]).map(|line| line.place().to_string()));
-            for line in task.stack.iter().filter_map(|place| self.line(place)) {
-                let Some(borrow) = line.syntax.borrowed_in else { continue };
-                let says = format!("a task waits here, and still holds the borrow of line {borrow}");
-                found = found.line(self.at_place(&line.place(), Some(task.since), &says));
-            }
-        }
-        let is_unknown = found.locations.is_empty() && !candidates.is_empty();
-        Some(found.note(is_unknown.then(|| {
-            format!(
-                "the holder of the borrow is unknown; the server's tasks wait at {}",
-                Vec::from_iter(candidates).join(", ")
-            )
-        })))
     }
 
     fn at_unset_field(&self, panic: &Panic<'_>) -> Option<Location> {

@@ -1,6 +1,7 @@
 //! What each probe of a copy stands for.
 
 use std::panic::Location;
+use std::path::Path;
 use std::sync::OnceLock;
 
 use serde::{Deserialize, Serialize};
@@ -117,7 +118,7 @@ impl Site {
 
 impl Table {
     /// Makes this the table of the running program, whose original is in `folder`.
-    pub(crate) fn install(mut self, folder: &std::path::Path) {
+    pub(crate) fn install(mut self, folder: &Path) {
         let names = Vec::from_iter(self.sources.iter().map(Source::name));
         for site in &mut self.sites {
             site.place = SourcePlace::new(&names[site.file], site.line);
@@ -129,7 +130,9 @@ impl Table {
     }
 
     fn column_of(&self, location: &Location<'_>) -> u32 {
-        let is_it = |source: &Source| std::path::Path::new(location.file()).ends_with(&source.path);
+        // The files of libraries have absolute paths.
+        let path = Path::new(location.file());
+        let is_it = |source: &Source| path.is_relative() && path.ends_with(&source.path);
         let Some(file) = self.sources.iter().position(is_it) else { return location.column() };
         self.original_column(file, location.line() as usize, location.column() as usize) as u32
     }

@@ -242,7 +242,7 @@ impl<'a> Description<'a> {
             self.diagnosis.locations.iter().take(2).any(|shown| match fact {
                 Fact::DataRace { .. } => true,
                 // The diagnosis names the holder of a borrow, or all candidates.
-                Fact::TaskWaits { .. } if self.finding.is_panic() => true,
+                Fact::TaskWaits { .. } if self.finding.is_panic() => self.diagnosis.search == Search::Complete,
                 Fact::Accessed { place, encodes: false, .. } => shown.place() == *place,
                 _ => shown.says == fact.text(terms),
             })

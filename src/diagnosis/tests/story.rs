@@ -84,6 +84,7 @@ impl Story {
             statements: vec![],
             accesses: vec![],
             restore: vec![],
+            began: None,
             is_whole: true,
         });
         self

@@ -138,5 +138,5 @@ fn without_probes_a_report_only_says_what_is_known() {
 
     edit(&own, [RAFT, "held = self.state.borrow()", "held = RefCell::borrow(&self.state)"]);
     own.raftlab("test initial-election -n 1")
-        .says(1, &["the holder of the borrow is unknown", "tasks wait at src/raft.rs:"]);
+        .says(1, &["the holder of the borrow is unknown", "tasks that wait at src/raft.rs:"]);
 }

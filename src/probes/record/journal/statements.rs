@@ -18,7 +18,8 @@ impl Journal {
             match usage {
                 Use::Reads(variable) => self.read(running, &stack, variable),
                 Use::ReadsRequest | Use::ReadsReply => {
-                    if self.history(running).heard.is_some_and(|heard| heard.is_reply == (usage == Use::ReadsReply)) {
+                    let heard = self.history(running).heard;
+                    if heard.is_some_and(|heard| heard.is_reply == (usage == Use::ReadsReply)) {
                         self.add_access(running, &stack, Usage::ReadsMessage, None);
                         self.task(running).read_message = stack.clone();
                     }
