@@ -336,7 +336,7 @@ impl Locations {
         self.diagnosis(seed, finding).is_some_and(|diagnosis| diagnosis.search != Search::GivenUp)
     }
 
-    /// Keeps the result of a search, without_probes, even if it has no locations.
+    /// Keeps the result of a search, even if it has no locations.
     pub(crate) fn add_diagnosis(&mut self, seed: Seed, finding: &Finding, diagnosis: Diagnosis) {
         self.0.insert(Key::of(seed, finding), diagnosis.cleaned());
     }

@@ -57,7 +57,7 @@ fn guide_and_bugs_of_the_reference_lead_to_their_lines() {
     assert_begins_in(&own.raftlab("test kv-one-key -n 1"), "is_new");
     assert_answers(&own, "--code", &["from the apply channel", "is_new = true"]);
     assert_answers(&own, "--writes 'values[\"k\"]'", &["\"x ", " in write"]);
-    assert_answers(&own, "--tasks", &["in run_applier: waits for `recv`"]);
+    assert_answers(&own, "--tasks", &["in run_applier: waits", "in run_timer: waits for `sleep`"]);
     own.raftlab("replay --writes valeus").says(2, &["the nearest are values"]);
     own.raftlab("replay --line state.rs:30").says(2, &["only for Go", "println!"]);
     own.raftlab("view --no-open -o run.html").says(0, &[]);
@@ -93,8 +93,9 @@ fn probes_keep_the_meaning_of_odd_code() {
     fs::write(own.path("src/unused.rs"), "fn (").unwrap();
     edit(&own, ["src/main.rs", "mod raft;", "mod odd; mod raft;"]);
     edit(&own, [RAFT, "    Rc::new(rf)", "crate::odd::run(&rf.ctx); Rc::new(rf)"]);
-    own.raftlab("test initial-election -n 1").says(0, &[]);
-    assert!(!own.path("../cache").exists(), "a run that passes needs no copy");
+    let passed = own.raftlab("test initial-election -n 1");
+    passed.says(0, &[]);
+    assert!(!passed.stderr.contains("compiling a copy"), "{}", passed.stderr);
     let question = "initial-election --iteration 1 --code 0.0 --all";
     assert_answers(&own, question, &["len 9 -> 10", "late = 5", "shape = Line(1)", "fn refuses_values"]);
     assert_eq!(fs::read_to_string(own.path("src/odd.rs")).unwrap(), code);
@@ -126,7 +127,9 @@ fn without_probes_a_report_only_says_what_is_known() {
     // The copy lacks the files outside of the crate.
     fs::write(own.path("../outside"), "").unwrap();
     edit(&own, ["src/main.rs", "mod raft;", "mod raft; const _: &str = include_str!(\"../../outside\");"]);
-    let ended = planted(&own, "benches/mutants/ticker/next-begins-beyond-the-log", "basic-agree");
+    own.types(&format!("git apply '{ROOT}/benches/mutants/ticker/next-begins-beyond-the-log.patch'")).says(0, &[]);
+    // A backtrace needs the line tables of a new crate, which other tests leave out.
+    let ended = own.types("CARGO_PROFILE_RELEASE_DEBUG=line-tables-only raftlab test basic-agree -n 1");
     ended.says(1, &[WITHOUT_PROBES, "does not compile", "in term_at", "this line called replicate"]);
 
     let sleep = "self.ctx.sleep(Duration::from_millis(TICK_MS)).await;";
