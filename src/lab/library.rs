@@ -35,7 +35,7 @@ impl Test {
 
     /// Returns none if each run draws its options.
     pub(crate) fn fixed_options(&self) -> Option<Options> {
-        self.parameters.keys().find_map(|key| serde_json::from_str(key.strip_prefix(OPTIONS)?).ok())
+        self.parameters.keys().find_map(|key| serde_json::from_slice(key.strip_prefix(OPTIONS)?.as_bytes()).ok())
     }
 
     pub(crate) fn fix_options(&mut self, options: &Options) {

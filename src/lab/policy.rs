@@ -98,7 +98,7 @@ impl FromStr for Percent {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Percent, &'static str> {
-        serde_json::from_str(text.trim().trim_end_matches('%')).map_err(|_| NO_PERCENT)
+        serde_json::from_slice(text.trim().trim_end_matches('%').as_bytes()).map_err(|_| NO_PERCENT)
     }
 }
 

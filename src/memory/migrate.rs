@@ -39,7 +39,7 @@ struct OldSighting {
 impl Record {
     /// Adds the problems in the text of such a file. Its campaign has had this `code`, which its manifest calls `program`.
     pub(crate) fn add_old_file(&mut self, text: &str, code: &Code, program: &str) -> serde_json::Result<()> {
-        let file: OldFile = serde_json::from_str(text)?;
+        let file: OldFile = serde_json::from_slice(text.as_bytes())?;
         for old in file.problems.into_iter().filter(|old| !old.sightings.is_empty()) {
             let sightings = old.sightings.into_iter().map(|sighting| converted(sighting, &old.finding.rule)).collect();
             let mut entry = Entry::new(Name::new(old.finding, old.diagnosis), old.is_error, sightings);

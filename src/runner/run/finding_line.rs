@@ -53,7 +53,7 @@ pub(crate) fn failure_in(trace: &str) -> Option<(Finding, Vec<String>)> {
 
 fn typed_finding(trace: &str) -> Option<Finding> {
     let (end, finding) = finding_in(trace)?;
-    let Line { rule, servers, facts, at_us } = serde_json::from_str(finding).ok()?;
+    let Line { rule, servers, facts, at_us } = serde_json::from_slice(finding.as_bytes()).ok()?;
     Some(Finding { at: Some(at_us.map_or(end, Instant::from_micros)), servers, ..Finding::new(&rule, facts) })
 }
 

@@ -377,11 +377,11 @@ impl StoredCampaign {
             _ => at(&path)(error),
         })?;
         let no_campaign = |error| unreadable(&path, None, format!("this is not a campaign: {error}"));
-        let Format { format, raftlab } = serde_json::from_str(&text).map_err(no_campaign)?;
+        let Format { format, raftlab } = serde_json::from_slice(text.as_bytes()).map_err(no_campaign)?;
         if format > Manifest::FORMAT {
             return Err(StoreError::Format { folder: folder.to_owned(), format, raftlab });
         }
-        let manifest = serde_json::from_str(&text).map_err(no_campaign)?;
+        let manifest = serde_json::from_slice(text.as_bytes()).map_err(no_campaign)?;
         Ok(StoredCampaign { folder: folder.to_owned(), manifest })
     }
 
@@ -396,7 +396,7 @@ impl StoredCampaign {
         match read_text(&path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(UsedFiles::default()),
             Err(error) => Err(at(&path)(error)),
-            Ok(text) => serde_json::from_str(&text)
+            Ok(text) => serde_json::from_slice(text.as_bytes())
                 .map_err(|error| unreadable(&path, None, format!("this is not a list of used files: {error}"))),
         }
     }
@@ -535,7 +535,10 @@ fn locations_in(folder: &Path) -> Locations {
 }
 
 fn extension_in(folder: &Path) -> Extension {
-    read_text(&folder.join(MANIFEST)).ok().and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+    read_text(&folder.join(MANIFEST))
+        .ok()
+        .and_then(|text| serde_json::from_slice(text.as_bytes()).ok())
+        .unwrap_or_default()
 }
 
 /// Keeps the stored extension.

@@ -94,7 +94,9 @@ impl Memory {
         self.previous = campaigns.get(previous).map(|campaign| campaign.folder.clone());
         let last_finished = campaigns.iter().position(|campaign| !campaign.folder.join(PENDING).exists());
         for (age, campaign) in campaigns.iter().enumerate().rev() {
-            let note = read_text(&campaign.folder.join(PENDING)).ok().and_then(|text| serde_json::from_str(&text).ok());
+            let note = read_text(&campaign.folder.join(PENDING))
+                .ok()
+                .and_then(|text| serde_json::from_slice(text.as_bytes()).ok());
             let is_newest = Some(age) == last_finished;
             let begins_record = self.stored.problems.is_empty() && (is_newest || age == previous);
             if note.is_none() && !begins_record || is_locked(&campaign.folder.join(LOCK)) {

@@ -91,7 +91,7 @@ impl Outcome {
         let mut outcome = Outcome::default();
         for line in String::from_utf8_lossy(&output.stdout).lines() {
             // Macros of libraries can print anything.
-            let Ok(message) = serde_json::from_str::<Value>(line) else { continue };
+            let Ok(message) = serde_json::from_slice::<Value>(line.as_bytes()) else { continue };
             outcome.has_run_compiler |= message["reason"] == "build-finished";
             if let Some(path) = message["executable"].as_str().filter(|_| output.status.success()) {
                 outcome.program = Some(PathBuf::from(path));

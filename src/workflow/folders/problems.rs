@@ -121,7 +121,7 @@ fn read(path: &Path) -> io::Result<Content> {
         return Err(unreadable(&"it is no plain file"));
     }
     let text = read_text(path).map_err(|error| unreadable(&error))?;
-    let content: Content = serde_json::from_str(&text).map_err(|error| unreadable(&error))?;
+    let content: Content = serde_json::from_slice(text.as_bytes()).map_err(|error| unreadable(&error))?;
     if content.format > FORMAT {
         return Err(unreadable(&"a later raftlab has written it"));
     }

@@ -81,7 +81,7 @@ impl Built {
         let Some(messages) = cargo.stdout.take() else { return Ok(built) };
         for line in BufReader::new(messages).lines() {
             // Lines that are not JSON come from build scripts.
-            if let Ok(message) = serde_json::from_str::<Value>(&line?) {
+            if let Ok(message) = serde_json::from_slice::<Value>(line?.as_bytes()) {
                 built.hear(&message, progress);
             }
         }

@@ -45,7 +45,7 @@ impl Findings {
 fn by_name(text: &str, bugs: &[Listed]) -> BTreeMap<String, String> {
     let mut lines: BTreeMap<String, String> = BTreeMap::new();
     for line in text.lines() {
-        let object: Value = serde_json::from_str(line).unwrap_or_default();
+        let object: Value = serde_json::from_slice(line.as_bytes()).unwrap_or_default();
         if let Some(bug) = bugs.iter().find(|bug| object["bug"] == bug.id()) {
             *lines.entry(bug.name.clone()).or_default() += &format!("{line}\n");
         }

@@ -166,7 +166,7 @@ fn verdict(caught: Option<Catch>, ended: Option<ExitStatus>) -> Verdict {
 
 /// Returns the failed run with the smallest iteration. Skips invalid lines, which a killed process can leave.
 fn first_catch(lines: &str) -> Option<Catch> {
-    let runs = lines.lines().filter_map(|line| serde_json::from_str(line).ok());
+    let runs = lines.lines().filter_map(|line| serde_json::from_slice(line.as_bytes()).ok());
     runs.filter_map(|run: Value| catch(&run)).min_by_key(|caught| caught.iteration)
 }
 

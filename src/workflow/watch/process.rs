@@ -44,7 +44,7 @@ impl Task {
 
     /// Returns the task if this process plays a round. It then ends with its parent, which holds its stdin open.
     pub(crate) fn of_this_process() -> Option<Task> {
-        let task = serde_json::from_str(&std::env::var(VARIABLE).ok()?).ok()?;
+        let task = serde_json::from_slice(std::env::var(VARIABLE).ok()?.as_bytes()).ok()?;
         std::thread::spawn(|| {
             let _ = io::copy(&mut io::stdin(), &mut io::sink());
             std::process::exit(Exit::Interrupted as i32);
@@ -70,7 +70,9 @@ impl Process {
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
         let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
         let (sender, messages) = channel::bounded(16);
-        forward(child.stdout.take(), sender.clone(), |line| serde_json::from_str(line).ok().map(Message::News));
+        forward(child.stdout.take(), sender.clone(), |line| {
+            serde_json::from_slice(line.as_bytes()).ok().map(Message::News)
+        });
         forward(child.stderr.take(), sender, |line| Some(Message::Note(line.to_owned())));
         Ok(Process { messages, child, _files: files })
     }

@@ -31,7 +31,7 @@ pub(crate) struct Journal {
     pub(super) old_values: FxHashMap<u32, Summary>,
     pub(super) old_texts: FxHashMap<u32, String>,
     /// The requests of clients that have arrived, and have no answer yet.
-    pub(super) requests: BTreeMap<u64, ClientCall>,
+    pub(super) requests: FxHashMap<u64, ClientCall>,
     /// Where clients have sent their requests, and the task of the last one.
     pub(super) senders: Vec<(Wait, u32)>,
     /// The statement that has panicked, and its callers.
