@@ -72,6 +72,13 @@ fn breaks(Wrong { service, test, rule, evidence }: Wrong) {
     expect(Expected { impostor: service, test, outcome: "violated", rule, servers: &[], evidence });
 }
 
+/// Asserts that the service breaks a rule for one key, and fails the course's check for another. Neither explains the other.
+#[track_caller]
+fn breaks_beside_own_value(Wrong { service, test, rule, evidence }: Wrong) {
+    let ended = Bench::impostor(service).run(&["test", test, "-n", "1", "--traces", "none", "--verbose"]);
+    ended.says(1, &[&format!(" {rule} at "), evidence, " own value at "]);
+}
+
 /// Asserts that the service breaks a rule, and that this server is blamed.
 #[track_caller]
 fn is_broken_by(server: &'static [&'static str], Wrong { service, test, rule, evidence }: Wrong) {
@@ -90,7 +97,7 @@ fn fails(Wrong { service, test, rule, evidence }: Wrong) {
 #[test]
 fn write_answered_before_its_commit_is_caught() {
     let (service, test) = ("kv-answers-at-once", "3A/kv-restarts-partitions");
-    breaks(Wrong { service, test, rule: "stale read", evidence: "a read that misses a write" });
+    breaks_beside_own_value(Wrong { service, test, rule: "stale read", evidence: "a read that misses a write" });
     fails(Wrong { service, test, rule: "own value", evidence: "which nobody else writes" });
 }
 
@@ -109,7 +116,7 @@ fn read_without_a_majority_is_caught() {
     breaks(Wrong { service, test, rule: "stale read", evidence: "a stale read, of key" });
     fails(Wrong { service, test, rule: "no progress", evidence: "a Get ended in a minority" });
     let test = "3A/kv-unreliable";
-    breaks(Wrong { service, test, rule: "stale read", evidence: "without C3's Append(4, " });
+    breaks_beside_own_value(Wrong { service, test, rule: "stale read", evidence: "without C3's Append(4, " });
     fails(Wrong { service, test, rule: "own value", evidence: "it read nothing and had written" });
 }
 

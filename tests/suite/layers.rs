@@ -195,7 +195,11 @@ fn layer_of(module: &str) -> Option<u32> {
 fn upward_imports(sources: &Sources) -> impl Iterator<Item = &Mention> {
     sources.mentions.iter().filter(|mention| {
         let (Some(own), Some(other)) = (mention.module.first(), mention.name_in_root()) else { return false };
-        let other = if MACROS.contains(&other.as_str()) { "api" } else { other };
+        let other = match other.as_str() {
+            "__probe" => "probes",
+            name if MACROS.contains(&name) => "api",
+            name => name,
+        };
         let is_lower = layer_of(other).is_some() && layer_of(other) < layer_of(own);
         // The head of a module gives the adapters for earlier releases their old paths.
         let is_old_path = other == "compat" && mention.kind == Kind::Export && mention.file.ends_with("mod.rs");

@@ -3,6 +3,9 @@
 use std::fs;
 use std::path::Path;
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use flate2::read::GzDecoder;
+
 use super::built::{RAFT, edit, ticker, undo};
 use crate::common::three_uses::Edit;
 use crate::common::{Ended, guide};
@@ -25,6 +28,12 @@ fn planted(own: &Crate, patch: &str, test: &str) -> Ended {
 fn first_function(ended: &Ended) -> Option<&str> {
     let mut arrows = ended.stderr.lines().filter(|line| line.trim_start().starts_with("-->"));
     arrows.find_map(|line| line.split_once(", in ")?.1.split(',').next())
+}
+
+fn code_in_page(page: &Path) -> String {
+    let page = fs::read_to_string(page).unwrap();
+    let packed = page.split_once("id=\"steps\">").unwrap().1.split_once('<').unwrap().0;
+    std::io::read_to_string(GzDecoder::new(&BASE64_STANDARD.decode(packed).unwrap()[..])).unwrap()
 }
 
 #[track_caller]
@@ -61,7 +70,7 @@ fn guide_and_bugs_of_the_reference_lead_to_their_lines() {
     own.raftlab("replay --writes valeus").says(2, &["the nearest are values"]);
     own.raftlab("replay --line state.rs:30").says(2, &["only for Go", "println!"]);
     own.raftlab("view --no-open -o run.html").says(0, &[]);
-    assert!(fs::read_to_string(own.path("run.html")).unwrap().contains("is_new = true"));
+    assert!(code_in_page(&own.path("run.html")).contains("is_new = true"));
 }
 
 #[test]
