@@ -192,7 +192,7 @@ broken! {
     value_that_nobody_wrote_is_reported: Expected {
         rule: "linearizability",
         impostor: "kv-echoes-keys",
-        test: "3A/kv-concurrent",
+        test: "3A/kv-basic",
         outcome: "violated",
         servers: &[],
         evidence: "a value that nobody wrote",
