@@ -80,7 +80,7 @@ fn wrong_question_names_the_nearest_choices() {
     ] {
         solution.line(&format!("{RUN} {question}")).says(2, &[advice]);
     }
-    Bench::new().run(&["replay", "basic-agree", "--iteration", "1", "--code"]).says(2, &["Go"]);
+    Bench::new().run(&["replay", "basic-agree", "--iteration", "1", "--code"]).says(2, &["without its crate"]);
 }
 
 #[test]
