@@ -37,3 +37,21 @@ pub(super) fn long(memory: &[u8], address: u32) -> Result<u64> {
 pub(super) fn text(memory: &[u8], address: u32, length: u32) -> Result<String> {
     Ok(String::from_utf8_lossy(slice(memory, address, length)?).into_owned())
 }
+
+/// Memory that an element in gob's cache points to, as in `guest/raftlab/gob/regions.go`.
+pub(super) struct Region {
+    pub(super) at: u32,
+    /// The address of its earlier content. None if it only stands for a read.
+    pub(super) copy: Option<u32>,
+    pub(super) size: u32,
+}
+
+/// Reads a list of regions. Outside of the memory, it is empty.
+pub(super) fn regions(memory: &[u8], address: u32, count: u32) -> impl Iterator<Item = Region> {
+    const SIZE: usize = 24;
+    let list = slice(memory, address, count.saturating_mul(SIZE as u32)).unwrap_or_default();
+    list.as_chunks::<SIZE>().0.iter().map(|bytes| {
+        let word = |at: usize| u32::from_le_bytes([bytes[at], bytes[at + 1], bytes[at + 2], bytes[at + 3]]);
+        Region { at: word(0), copy: Some(word(8)).filter(|copy| *copy != 0), size: word(16) }
+    })
+}

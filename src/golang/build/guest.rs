@@ -52,6 +52,7 @@ const FILES: &[(&str, &str)] = embed![
     "raftlab/gob/match.go",
     "raftlab/gob/memo.go",
     "raftlab/gob/read.go",
+    "raftlab/gob/regions.go",
     "raftlab/gob/registry.go",
     "raftlab/gob/schema.go",
     "raftlab/gob/values.go",

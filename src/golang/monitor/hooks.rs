@@ -49,6 +49,7 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
     tells(linker, "read_for", |monitor, stack| monitor.access_for(stack, Kind::Read))?;
     tells(linker, "write_for", |monitor, stack| monitor.access_for(stack, Kind::Write))?;
     tells(linker, "encode", |monitor, stack| monitor.access_by_gob(stack, Kind::Encode))?;
+    tells(linker, "encode_again", Monitor::encodes_again)?;
     tells(linker, "decode", |monitor, stack| {
         monitor.decodes_reply(stack);
         monitor.record_for_service(|service, symbols| service.write(stack, stack.argument(1), symbols));

@@ -8,6 +8,7 @@ use super::symbols::{LineId, Owner};
 use super::{Found, Monitor, names};
 use crate::base::OrderBy as _;
 use crate::fact::internal::Fact;
+use crate::golang::memory::regions;
 use crate::oracle::goroutines::DATA_RACE;
 
 /// Number of blocks and objects after which the detector begins anew. This limits its memory to about 50 MB.
@@ -75,9 +76,22 @@ impl Monitor {
     /// Records an access by gob. A reply is encoded after its handler has returned.
     pub(super) fn access_by_gob(&mut self, stack: Stack<'_>, kind: Kind) {
         if self.watches(stack) {
-            let line = stack.line(&self.symbols).or_else(|| Some(self.goroutines.get(&stack.goroutine)?.line));
-            self.record(stack, stack.argument(1), kind, line.unwrap_or(0));
+            self.record(stack, stack.argument(1), kind, self.line_of_gob(stack));
         }
+    }
+
+    /// Records the reads that gob's cache has saved.
+    pub(super) fn encodes_again(&mut self, stack: Stack<'_>) {
+        if self.detector.is_none() || self.is_initialising(stack.goroutine) {
+            return;
+        }
+        let reads = regions(stack.memory, stack.argument(0), stack.argument(1)).filter(|region| region.copy.is_none());
+        let spans = reads.map(|region| (region.at, region.size));
+        self.record_spans(stack.goroutine, spans, Kind::Encode, self.line_of_gob(stack));
+    }
+
+    fn line_of_gob(&self, stack: Stack<'_>) -> LineId {
+        stack.line(&self.symbols).or_else(|| Some(self.goroutines.get(&stack.goroutine)?.line)).unwrap_or(0)
     }
 
     #[inline]
@@ -97,18 +111,25 @@ impl Monitor {
 
     #[inline]
     fn record(&mut self, stack: Stack<'_>, size: u32, kind: Kind, line: LineId) {
-        if self.initialises_for_server(stack, kind) {
-            return;
+        if !self.initialises_for_server(stack, kind) {
+            self.record_spans(stack.goroutine, std::iter::once((stack.argument(0), size)), kind, line);
         }
-        let Some(detector) = self.detector.as_mut().filter(|detector| detector.printer != Some(stack.goroutine)) else {
+    }
+
+    /// Each span is an address and a size.
+    #[inline]
+    fn record_spans(&mut self, goroutine: Id, spans: impl Iterator<Item = (u32, u32)>, kind: Kind, line: LineId) {
+        let Some(detector) = self.detector.as_mut().filter(|detector| detector.printer != Some(goroutine)) else {
             return;
         };
         detector.make_room();
-        let (goroutine, mut races) = (stack.goroutine, Vec::new());
+        let mut races = Vec::new();
         let Some(known) = detector.clocks.knowledge(goroutine) else { return };
         let access =
             Access { goroutine, time: detector.clocks.now(), kind, line, locks: self.locks.lines_of(goroutine) };
-        detector.shadow.access(stack.argument(0), size, access, &known, &mut races);
+        for (address, size) in spans {
+            detector.shadow.access(address, size, access, &known, &mut races);
+        }
         for race in races {
             if self.is_new(DATA_RACE, race.accesses[0].line, line)
                 && let Some(detector) = &mut self.detector

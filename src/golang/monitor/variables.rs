@@ -56,7 +56,12 @@ impl Monitor {
         if stack.argument(0) < self.variables.end {
             self.access_variable(stack, kind);
         }
-        self.variables.initialiser == Some((stack.goroutine, self.now))
+        self.is_initialising(stack.goroutine)
+    }
+
+    #[inline]
+    pub(super) fn is_initialising(&self, goroutine: Id) -> bool {
+        self.variables.initialiser == Some((goroutine, self.now))
     }
 
     fn access_variable(&mut self, stack: Stack<'_>, kind: Kind) {

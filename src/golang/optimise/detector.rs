@@ -10,7 +10,7 @@ use super::outline::{Outline, encoded};
 pub(in crate::golang) const SWITCH: &str = "reports_accesses";
 
 /// The functions in `monitor/hooks.rs` that do nothing without a detector and a journal.
-const HOOKS: [&str; 14] = [
+const HOOKS: [&str; 15] = [
     "read",
     "write",
     "read_range",
@@ -18,6 +18,7 @@ const HOOKS: [&str; 14] = [
     "read_for",
     "write_for",
     "encode",
+    "encode_again",
     "edge",
     "acquire",
     "release",

@@ -7,7 +7,7 @@ use super::frame::{self, Deed, Frame};
 use super::guest::{Call, Guest, open};
 use crate::api::{ApplyMsg, Started};
 use crate::base::Command;
-use crate::golang::memory::{outside, slice, text, write};
+use crate::golang::memory::{outside, regions, slice, text, write};
 
 const RAFTLAB: &str = "raftlab";
 
@@ -108,6 +108,7 @@ pub(super) fn define(linker: &mut Linker<Guest>) -> Result<()> {
         Ok(u32::from(std::mem::replace(&mut mailbox.hurries, hurries)))
     })?;
     linker.func_wrap(RAFTLAB, "find", find)?;
+    linker.func_wrap(RAFTLAB, "equal_regions", equal_regions)?;
     linker.func_wrap(RAFTLAB, "encodes", |call: Call<'_>, elements: u32| call.data().open().clock.encodes(elements))?;
     Ok(())
 }
@@ -146,6 +147,21 @@ fn find(mut call: Call<'_>, list: u32, length: u32, cached: u32, cached_length: 
         };
         (start as u64) << 32 | same as u64
     }))
+}
+
+/// Returns how many regions of gob's cache equal their copies, from the first one on.
+fn equal_regions(mut call: Call<'_>, first: u32, count: u32) -> Result<u32> {
+    let memory = open(&mut call)?.0;
+    let mut equal = 0;
+    for region in regions(memory, first, count) {
+        if let Some(copy) = region.copy
+            && slice(memory, region.at, region.size)? != slice(memory, copy, region.size)?
+        {
+            break;
+        }
+        equal += 1;
+    }
+    Ok(equal)
 }
 
 /// Writes the header of the next frame to `header`. Returns 0 if there is none.

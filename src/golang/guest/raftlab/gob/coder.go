@@ -25,6 +25,8 @@ type coder struct {
 	// The name under which interfaces hold it.
 	name string
 	bit  dependencies
+	// Makes slices of this type.
+	lists values
 }
 
 // field is a field of a struct that is sent.
@@ -114,17 +116,4 @@ func (c *coder) readsWhole() bool {
 		return true
 	}
 	return len(c.fields) == c.kind.NumField() && !slices.ContainsFunc(c.fields, func(f field) bool { return !f.coder.readsWhole() })
-}
-
-// reportReads tells the race detector about values that are encoded. If they have fields that are not sent, it only hears
-// of the last value.
-func (c *coder) reportReads(first unsafe.Pointer, count int) {
-	size := c.kind.Size()
-	if c.isReadWhole {
-		reads(first, size*uintptr(count))
-	} else if count > 0 && c.custom.form == formBasic {
-		for _, field := range c.fields {
-			field.coder.reportReads(unsafe.Add(first, size*uintptr(count-1)+field.offset), 1)
-		}
-	}
 }

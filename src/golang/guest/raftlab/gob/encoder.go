@@ -16,6 +16,8 @@ type Encoder struct {
 	few     [4]*coder
 	// Those of them that interfaces have held, and what the current element of a list depends on; see `memo.go`.
 	held, needs dependencies
+	// The cache that gets the current element, if there is one.
+	filled *memo
 	// Where the length of the current message belongs.
 	open int
 	// Number of interfaces around the current value. Their content is a message within the message.
@@ -53,6 +55,7 @@ func (enc *Encoder) Encode(e any) (err error) {
 	}
 	to := append(spare[:0], 0)
 	spare, enc.complete, enc.open, enc.depth = nil, nil, 0, 0
+	enc.filled = nil
 	defer func() {
 		err = errorOf(recover())
 		if len(enc.complete) > 0 {
@@ -132,8 +135,7 @@ func (enc *Encoder) appendWhole(to []byte, c *coder, held unsafe.Pointer) []byte
 	}
 	if c.target != nil {
 		enc.isAddressable = true
-		enc.needs |= uncached
-		c.target.reportReads(held, 1)
+		enc.follow(c.target, held, 1)
 		return c.target.write(enc, to, held, 0)
 	}
 	value := held

@@ -8,7 +8,9 @@ import (
 	"io"
 	"reflect"
 	"regexp"
+	"runtime"
 	"testing"
+	"unsafe"
 )
 
 // Both packages number types in the order of their first use, so every test gives each value to both.
@@ -156,6 +158,75 @@ func TestCacheFollowsALogThatChanges(t *testing.T) {
 				t.Fatal("the log cannot be encoded")
 			}
 		}
+	}
+}
+
+func TestCacheNoticesEachChangeBehindAPointer(t *testing.T) {
+	type Deep struct {
+		Op     *Op
+		Data   []byte
+		Batch  []Op
+		Next   *Deep
+		Inner  any
+		hidden int
+	}
+	r, log := seeded(2), []*Deep{}
+	fresh := func(step int) *Deep {
+		return &Deep{Op: &Op{"k", step}, Data: []byte{1}, Batch: make([]Op, r.Intn(7)), Inner: &Change{Count: new(int)}}
+	}
+	for step := range *seeds {
+		log = append(log[r.Intn(len(log)/50+1):], fresh(step))
+		old := log[r.Intn(len(log))]
+		for old.Next != nil && r.Intn(2) == 0 {
+			old = old.Next
+		}
+		switch r.Intn(12) {
+		case 0:
+			old.Op.Key = fmt.Sprint(step)
+		case 1:
+			old.Data[0]++
+		case 2:
+			old.Batch = append(old.Batch[:len(old.Batch)/2], Op{"b", step})
+		case 3:
+			old.Next = fresh(step)
+		case 4:
+			*old.Inner.(*Change).Count = step
+		case 5:
+			old.Inner.(*Change).Groups = map[int][]string{step: nil}
+		case 6:
+			old.hidden++
+		case 7:
+			clear(old.Batch)
+		}
+		if step%200 == 0 {
+			runtime.GC()
+		}
+		for _, list := range [][]*Deep{log, log[r.Intn(len(log)+1):]} {
+			if _, ok := encodeBoth(t, step, list); !ok {
+				t.Fatal("the log cannot be encoded")
+			}
+		}
+	}
+}
+
+func TestCommandsWithPointersAreEncodedOnce(t *testing.T) {
+	type Pointing Entry
+	written, log := 0, []Pointing{}
+	encodeBoth(t, 0, []Pointing{{}})
+	element := coderOf(reflect.TypeFor[Pointing]())
+	write := element.write
+	element.write = func(enc *Encoder, to []byte, at unsafe.Pointer, delta uint64) []byte {
+		written++
+		return write(enc, to, at, delta)
+	}
+	const saves = 300
+	for step := range saves {
+		log = append(log, Pointing{step, []any{&Op{"k", step}, []byte{1}, []string{"a"}}[step%3]})
+		encodeBoth(t, step, log)
+	}
+	// Each save has a new element, and those that define the types of its stream.
+	if written > 5*saves {
+		t.Fatalf("%d saves have written %d elements", saves, written)
 	}
 }
 

@@ -21,6 +21,17 @@ func find(list unsafe.Pointer, length int, cached unsafe.Pointer, cachedLength i
 	return 0, 0
 }
 
+func equalRegions(regions []region) int {
+	for i, one := range regions {
+		if one.copy != nil && unsafe.String((*byte)(one.at), one.size) != unsafe.String((*byte)(one.copy), one.size) {
+			return i
+		}
+	}
+	return len(regions)
+}
+
+func readsRegions([]region) {}
+
 func encodes(int) {}
 
 func reads(unsafe.Pointer, uintptr) {}

@@ -14,6 +14,14 @@ var (
 
 func reads(at unsafe.Pointer, size uintptr) { host.Reads(at, size) }
 
+func equalRegions(regions []region) int {
+	return host.EqualRegions(unsafe.Pointer(unsafe.SliceData(regions)), len(regions))
+}
+
+func readsRegions(regions []region) {
+	host.ReadsRegions(unsafe.Pointer(unsafe.SliceData(regions)), uintptr(len(regions)))
+}
+
 func decodes() { host.Mark(host.Decoding) }
 
 func unregistered(kind string) { host.Unregistered(kind) }

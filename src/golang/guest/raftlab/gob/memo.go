@@ -16,8 +16,8 @@ const worthwhile = 4
 // after it has defined the types in it.
 type dependencies uint64
 
-// uncached is the dependency that no stream meets. It marks elements that can change without a change of their own
-// memory, because they have pointers, maps or slices, and elements whose encoding contains a definition.
+// uncached is the dependency that no stream meets. It marks elements whose changes the cache cannot see, because they
+// have a map or encode themselves, and elements whose encoding contains a definition.
 const uncached dependencies = 1 << 63
 
 var nextDependency dependencies = 1
@@ -39,7 +39,11 @@ type memo struct {
 	// A copy of the elements. It keeps their strings and interfaces alive, so equal memory means equal values.
 	list    reflect.Value
 	bytes   []byte
+	regions []region
 	entries []entry
+	// What the element that is being added points to, and the number of elements in its own long lists.
+	targets []target
+	listed  int
 	// The dependencies of all entries.
 	needs dependencies
 	// Number of elements in lists that had nothing in common with the cache, since the last one that had.
@@ -53,13 +57,18 @@ type memo struct {
 
 // entry describes the encoding of one element.
 type entry struct {
-	end   int
+	end   sums
 	needs dependencies
 }
 
+// sums has the bytes, the regions and the elements of inner lists that belong to all elements before a position.
+type sums struct{ bytes, regions, listed int }
+
 // memoOf returns nil for lists that a cache does not help.
 func memoOf(kind reflect.Type, element *coder) *memo {
-	if sort := element.kind.Kind(); sort != reflect.Struct && sort != reflect.Interface || element.kind.Size() == 0 {
+	sort := element.kind.Kind()
+	isComposite := sort == reflect.Struct || sort == reflect.Interface || sort == reflect.Pointer
+	if !isComposite || element.kind.Size() == 0 {
 		return nil
 	}
 	return &memo{element: element, size: element.kind.Size(), values: valuesOf(kind), list: reflect.Zero(kind)}
@@ -69,7 +78,7 @@ func memoOf(kind reflect.Type, element *coder) *memo {
 func (memo *memo) write(enc *Encoder, to []byte, at unsafe.Pointer) []byte {
 	now := *(*sliceHeader)(at)
 	first, same := find(now.data, now.len, memo.list.UnsafePointer(), len(memo.entries), memo.size)
-	if same == 0 {
+	if same = memo.unchanged(first, same); same == 0 {
 		// Keep the cache, unless it seems to be useless.
 		if memo.missed += now.len; memo.missed < len(memo.entries) {
 			return enc.appendElements(to, memo.element, now.data, now.len)
@@ -78,7 +87,8 @@ func (memo *memo) write(enc *Encoder, to []byte, at unsafe.Pointer) []byte {
 	memo.missed, memo.isBusy = 0, true
 	to = memo.reuse(enc, to, now.data, first, same)
 	if known := first + same; same < now.len {
-		memo.bytes, memo.entries = memo.bytes[:memo.start(known)], memo.entries[:known]
+		kept := memo.start(known)
+		memo.bytes, memo.regions, memo.entries = memo.bytes[:kept.bytes], memo.regions[:kept.regions], memo.entries[:known]
 		memo.list = reflect.AppendSlice(memo.list.Slice(0, known), memo.values.at(at).Slice(same, now.len))
 		for i := same; i < now.len; i++ {
 			to = memo.add(enc, to, unsafe.Add(now.data, uintptr(i)*memo.size))
@@ -91,36 +101,55 @@ func (memo *memo) write(enc *Encoder, to []byte, at unsafe.Pointer) []byte {
 
 // reuse appends count elements of a list, which the cache has from position first on.
 func (memo *memo) reuse(enc *Encoder, to []byte, list unsafe.Pointer, first, count int) []byte {
-	copied := memo.start(first)
+	next := first
 	if lacking := memo.needs &^ enc.held; lacking != 0 {
 		for i, entry := range memo.entries[first : first+count] {
 			if entry.needs&lacking != 0 {
-				to = append(to, memo.bytes[copied:memo.start(first+i)]...)
+				to = memo.appendKnown(to, next, first+i)
 				to = memo.element.write(enc, to, unsafe.Add(list, uintptr(i)*memo.size), 0)
-				copied, lacking = entry.end, lacking&^enc.held
+				next, lacking = first+i+1, lacking&^enc.held
 			}
 		}
 	}
-	return append(to, memo.bytes[copied:memo.start(first+count)]...)
+	return memo.appendKnown(to, next, first+count)
+}
+
+// appendKnown appends the elements between two positions. Raftlab hears the same as if they were encoded.
+func (memo *memo) appendKnown(to []byte, from, until int) []byte {
+	start, end := memo.start(from), memo.start(until)
+	if start.regions < end.regions {
+		readsRegions(memo.regions[start.regions:end.regions])
+	}
+	if start.listed < end.listed {
+		encodes(end.listed - start.listed)
+	}
+	return append(to, memo.bytes[start.bytes:end.bytes]...)
 }
 
 // add appends a new element, and keeps its encoding.
 func (memo *memo) add(enc *Encoder, to []byte, at unsafe.Pointer) []byte {
-	start := len(to)
-	enc.needs = 0
+	start, end := len(to), memo.start(len(memo.entries))
+	memo.targets, memo.listed = memo.targets[:0], 0
+	enc.needs, enc.filled = 0, memo
 	to = memo.element.write(enc, to, at, 0)
+	enc.filled = nil
 	if enc.needs&uncached == 0 {
 		memo.bytes = append(memo.bytes, to[start:]...)
+		for _, target := range memo.targets {
+			memo.regions = append(memo.regions, target.region())
+		}
+		end = sums{len(memo.bytes), len(memo.regions), end.listed + memo.listed}
 	}
-	memo.entries = append(memo.entries, entry{len(memo.bytes), enc.needs})
+	memo.regions = memo.regions[:end.regions]
+	memo.entries = append(memo.entries, entry{end, enc.needs})
 	memo.needs |= enc.needs
 	return to
 }
 
-// start returns where the encoding of an element begins.
-func (memo *memo) start(position int) int {
+// start returns where the data of an element begin.
+func (memo *memo) start(position int) sums {
 	if position == 0 {
-		return 0
+		return sums{}
 	}
 	return memo.entries[position-1].end
 }
@@ -134,9 +163,11 @@ func (memo *memo) clean(first int) {
 		return
 	}
 	start := memo.start(memo.first)
-	memo.bytes, memo.entries = slices.Clone(memo.bytes[start:]), slices.Clone(memo.entries[memo.first:])
+	memo.bytes, memo.regions = slices.Clone(memo.bytes[start.bytes:]), slices.Clone(memo.regions[start.regions:])
+	memo.entries = slices.Clone(memo.entries[memo.first:])
 	for i := range memo.entries {
-		memo.entries[i].end -= start
+		end := &memo.entries[i].end
+		*end = sums{end.bytes - start.bytes, end.regions - start.regions, end.listed - start.listed}
 	}
 	memo.list = reflect.AppendSlice(reflect.Zero(memo.list.Type()), memo.list.Slice(memo.first, memo.list.Len()))
 }

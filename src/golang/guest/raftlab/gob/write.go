@@ -70,6 +70,7 @@ func basicWriter(kind reflect.Type, id int) writer {
 	case id == idBool:
 		return numberWriter(func(at unsafe.Pointer) uint64 { return uint64(*(*uint8)(at)) })
 	case id == idString || id == idBytes:
+		oneByte := coderOf(reflect.TypeFor[byte]())
 		return func(enc *Encoder, to []byte, at unsafe.Pointer, delta uint64) []byte {
 			// In memory, a slice begins like a string.
 			text := *(*string)(at)
@@ -77,8 +78,8 @@ func basicWriter(kind reflect.Type, id int) writer {
 				return to
 			}
 			if id == idBytes {
-				reads(*(*unsafe.Pointer)(at), uintptr(len(text)))
-				enc.needs |= uncached
+				enc.reads(*(*unsafe.Pointer)(at), uintptr(len(text)))
+				enc.pointsTo(oneByte, *(*unsafe.Pointer)(at), len(text))
 			}
 			return appendText(begin(to, delta), text)
 		}
@@ -159,8 +160,8 @@ func pointerWriter(target *coder) writer {
 			return to
 		}
 		before := enc.isAddressable
-		enc.isAddressable, enc.needs = true, enc.needs|uncached
-		target.reportReads(at, 1)
+		enc.isAddressable = true
+		enc.follow(target, at, 1)
 		to = target.write(enc, to, at, delta)
 		enc.isAddressable = before
 		return to
@@ -176,18 +177,21 @@ func sliceWriter(kind reflect.Type, element *coder) writer {
 			return to
 		}
 		to = appendUint(begin(to, delta), uint64(list.len))
-		element.reportReads(list.data, list.len)
+		enc.follow(element, list.data, list.len)
 		if isSlow && list.len >= worthwhile {
 			encodes(list.len)
+			if enc.filled != nil {
+				enc.filled.listed += list.len
+			}
 		}
 		before := enc.isAddressable
 		enc.isAddressable = true
-		if memo != nil && list.len >= worthwhile && !memo.isBusy {
+		if memo != nil && list.len >= worthwhile && !memo.isBusy && enc.filled == nil {
 			to = memo.write(enc, to, at)
 		} else {
 			to = enc.appendElements(to, element, list.data, list.len)
 		}
-		enc.isAddressable, enc.needs = before, enc.needs|uncached
+		enc.isAddressable = before
 		return to
 	}
 }

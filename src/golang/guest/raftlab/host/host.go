@@ -107,6 +107,15 @@ func Find(list unsafe.Pointer, length int, cached unsafe.Pointer, cachedLength i
 	return int(found >> 32), int(uint32(found))
 }
 
+//go:wasmimport raftlab equal_regions
+//go:noescape
+func equalRegions(regions unsafe.Pointer, count uint32) uint32
+
+// EqualRegions returns how many regions of gob's cache equal their copies, from the first one on.
+func EqualRegions(regions unsafe.Pointer, count int) int {
+	return int(equalRegions(regions, uint32(count)))
+}
+
 //go:wasmimport raftlab encodes
 func encodes(elements uint32)
 

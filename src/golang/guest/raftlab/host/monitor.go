@@ -13,6 +13,12 @@ import (
 //go:noescape
 func Reads(at unsafe.Pointer, size uintptr)
 
+// ReadsRegions does the same for regions of gob's cache, whose encoding is reused.
+//
+//go:wasmimport gojs encode_again
+//go:noescape
+func ReadsRegions(regions unsafe.Pointer, count uintptr)
+
 // Writes reports memory that receives a reply.
 //
 //go:wasmimport gojs decode
