@@ -132,14 +132,16 @@ impl Monitor {
             None => Operation::of(stack.argument(0)),
         };
         let line = stack.line(&self.symbols).unwrap_or(0);
-        goroutine.wait = Wait { operation, line, since: self.now };
+        let before = std::mem::replace(&mut goroutine.wait, Wait { operation, line, since: self.now });
         if let Some(watcher) = self.watcher.as_ref().filter(|_| line != 0) {
             let pause = if goroutine.is_interrupted { Pause::Stall } else { operation.pause() };
             watcher.open().waits(stack.goroutine, pause, self.symbols.line(line).source.clone(), stack.memory);
         }
         if std::mem::take(&mut goroutine.is_interrupted) {
+            self.polling.pause();
             return;
         }
+        self.polling.wait(before, goroutine.wait);
         if let Some(journal) = &mut self.journal {
             let on = match (goroutine.wants, operation) {
                 (Some(lock), _) => Awaited::Lock(lock),

@@ -1,7 +1,7 @@
 //! Watches the goroutines of an instance for data races, deadlocks and waste, and stalls them.
 //!
 //! The program reports its accesses and its synchronisation through `hooks`. All work happens outside of the instance and
-//! takes no fuel, so only stalls change a run.
+//! takes no fuel, so only stalls and the least time of a sleep change a run.
 //!
 //! | File | Content |
 //! |---|---|
@@ -15,6 +15,7 @@
 //! | `panics` | panics whose deferred calls do not return |
 //! | `stalls` | goroutines that lose the processor |
 //! | `waste` | busy waiting, and goroutines that do not end |
+//! | `polling` | loops with very short sleeps |
 //! | `computing` | the functions in which a busy server spends its time |
 //! | `misuse` | mistakes in the use of gob |
 //! | `journal` | which line writes, sends, saves and applies |
@@ -34,6 +35,7 @@ mod misuse;
 mod names;
 mod panics;
 mod path;
+mod polling;
 mod races;
 mod restore;
 mod service;
@@ -52,6 +54,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use self::goroutine::{Goroutine, Id};
 pub(super) use self::journal::Journal;
 pub(super) use self::panics::PendingPanic;
+pub(super) use self::polling::Polls;
 pub(super) use self::service::ServiceLog;
 pub(super) use self::stack::Stack;
 use self::symbols::{LineId, Symbols};
@@ -90,6 +93,7 @@ pub(super) struct Monitor {
     locks: locks::Locks,
     panics: Vec<PendingPanic>,
     computing: computing::Computing,
+    pub(super) polling: polling::Polling,
     pub(super) stalls: stalls::Stalls,
     /// None unless the run explains a failure.
     pub(super) journal: Option<Box<Journal>>,

@@ -1,7 +1,7 @@
 //! A loaded program, and the limits of its instances.
 
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use wasmtime::{Instance, InstancePre, ResourceLimiter, Store, Val};
 
@@ -17,6 +17,7 @@ use crate::golang::coverage::Measurement;
 use crate::golang::debugger::Session;
 use crate::golang::find::source::Source;
 use crate::golang::inspect::Glass;
+use crate::golang::monitor::Polls;
 use crate::golang::monitor::symbols::Code;
 use crate::golang::optimise::detector::SWITCH;
 use crate::lab::Year;
@@ -40,6 +41,8 @@ pub(in crate::golang) struct Program {
     pub(in crate::golang) glass: Arc<Glass>,
     pub(in crate::golang) listing: Arc<Listing>,
     pub(super) native: Arc<Native>,
+    /// Those of its instances that have ended.
+    pub(super) polls: Arc<Mutex<Polls>>,
     pub(in crate::golang) measurement: Option<Arc<Measurement>>,
     environment: Arc<[String]>,
     home: Arc<Home>,
@@ -94,6 +97,7 @@ impl Program {
             listing: listing.clone(),
             code: Arc::new(Code { module: compiled.module.clone(), listing, ..Code::default() }),
             native: Native::new(module, measurement.is_some(), cache, usage)?,
+            polls: Arc::default(),
             measurement,
             environment: collector
                 .into_iter()

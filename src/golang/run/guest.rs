@@ -189,7 +189,7 @@ impl Mailbox {
         self.monitor.journal.iter_mut().for_each(|journal| journal.end_step());
         self.state.is_torn |= self.is_overloaded || self.was_overloaded;
         self.was_overloaded = std::mem::take(&mut self.is_overloaded);
-        let until = timeout.map(|timeout| {
+        let until = self.monitor.polling.rest(timeout).map(|timeout| {
             let late = self.overshoot.between(OVERSHOOT) * 1_000;
             Instant::from_micros(
                 self.clock.time.saturating_add(self.clock.drift.stretch(timeout)).saturating_add(late) / 1_000,

@@ -7,7 +7,7 @@
 use std::cell::{Cell, RefCell};
 use std::pin::Pin;
 use std::rc::Rc;
-use std::sync::Arc;
+use std::sync::{Arc, PoisonError};
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
@@ -67,6 +67,10 @@ pub(super) struct Instance {
 impl Drop for Instance {
     fn drop(&mut self) {
         self.program.native.count(self.instructions.get());
+        // After a panic, the mailbox can still be open.
+        if !std::thread::panicking() {
+            self.program.polls.lock().unwrap_or_else(PoisonError::into_inner).add(&self.guest.open().monitor);
+        }
     }
 }
 

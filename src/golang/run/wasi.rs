@@ -169,7 +169,11 @@ async fn wait(guest: &Guest, fuel: u64, timeout: Option<u64>, listens: bool) -> 
     let wait = guest.open().rest(fuel, timeout, listens);
     poll_fn(move |_| {
         let mut mailbox = guest.open();
-        match mailbox.wakes(wait) {
+        let has_news = mailbox.wakes(wait);
+        if let Some(has_news) = has_news {
+            mailbox.monitor.polling.wake(!has_news);
+        }
+        match has_news {
             Some(true) => Poll::Ready(READABLE),
             Some(false) => Poll::Ready(CLOCK),
             None => {
