@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::edits::Tokens;
 use crate::sources::{Functions, without_comment};
 use crate::trace::Digest;
 
@@ -15,6 +16,8 @@ pub(crate) struct Code {
     pub(super) functions: BTreeMap<String, String>,
     #[serde(default)]
     pub(crate) bodies: Functions,
+    #[serde(default)]
+    pub(super) tokens: Tokens,
     /// A digest of the content of each test, by its path.
     #[serde(default)]
     pub(crate) tests: BTreeMap<String, String>,
@@ -29,7 +32,11 @@ impl Code {
         digest.bytes(text.as_bytes());
         *known = digest.to_string();
         for line in text.lines() {
-            self.bodies.add(file, name, without_comment(line));
+            let code = without_comment(line);
+            self.bodies.add(file, name, code);
+            if !code.trim().is_empty() {
+                self.tokens.add(file, name, code.trim());
+            }
         }
     }
 

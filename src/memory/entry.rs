@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::checks::{DETERMINISM, unread_variables};
 use super::code::Code;
+use super::edits::Edit;
 use super::sighting::{Evidence, Example, Rate, Sighting, run_key};
 use crate::base::{OrderBy as _, Seed};
 use crate::diagnosis::Problem;
@@ -17,6 +18,9 @@ use crate::trace::Digest;
 /// Most edits repair nothing outside of their own functions, and each is another chance for a false "fixed". So a problem
 /// whose function is as before needs this multiple of the runs.
 const WITHOUT_EDIT: u64 = 3;
+
+/// Maximum number of edits over which the evidence for a fix adds up.
+const EDITS: usize = 100;
 
 /// What a problem is named after.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -80,11 +84,14 @@ pub(crate) struct Entry {
     pub(super) functions: BTreeMap<String, String>,
     /// The program of the last campaign that has shown it, and has not ended there.
     pub(super) fully_checked: String,
-    /// The digests of its functions when a check has spent its budget without confirming a fix.
+    /// The programs for which a check has spent its budget without confirming a fix.
     pub(super) postponed: Option<Vec<String>>,
     /// Where code of its functions has gone since it was last seen.
     #[serde(default)]
     pub(super) possible_moves: Vec<Move>,
+    /// All edits since it was last seen. None if they are unknown, and once it is closed.
+    #[serde(default)]
+    pub(super) edits: Option<Vec<Edit>>,
 }
 
 impl Entry {
@@ -105,6 +112,7 @@ impl Entry {
             fully_checked: String::new(),
             postponed: None,
             possible_moves: Vec::new(),
+            edits: None,
             name,
         }
     }
@@ -143,6 +151,7 @@ impl Entry {
                 tried: Vec::new(),
                 failing: runs.iter().map(|(_, seed)| run_key(*seed)).collect(),
                 evidence: Evidence::default(),
+                passed_before: BTreeMap::new(),
             };
             sightings.insert(if is_reported { 0 } else { sightings.len() }, sighting);
         }
@@ -163,6 +172,7 @@ impl Entry {
     pub(crate) fn note_seen(&mut self, code: &Code, test: &str) {
         self.state = State::Open;
         self.postponed = None;
+        self.begin_evidence(code);
         // A baseline must not allow what only an earlier program has had.
         if !self.programs.is_empty() && !self.is_in(code) {
             self.symptoms = self.name.id().names().into_iter().collect();
@@ -175,6 +185,30 @@ impl Entry {
                 self.functions.insert(key, digest.clone());
             }
         }
+    }
+
+    /// Forgets all evidence for a fix, because this code has the problem.
+    pub(super) fn begin_evidence(&mut self, code: &Code) {
+        self.edits = (!code.tokens.is_empty()).then(Vec::new);
+        self.sightings.iter_mut().for_each(Sighting::forget_passes);
+    }
+
+    /// Lets the passes so far count for the code after an edit. If that takes back a part of an earlier edit, it may remove the
+    /// fix. The passes since the earlier edit then say nothing.
+    pub(super) fn follow_edit(&mut self, edit: &Edit) {
+        let is_open = self.is_open();
+        let Some(edits) = self.edits.as_mut().filter(|edits| is_open && edits.len() < EDITS) else {
+            self.edits = None;
+            self.sightings.iter_mut().for_each(Sighting::forget_passes);
+            return;
+        };
+        let kept = edits.iter().position(|earlier| edit.undoes_part_of(earlier)).unwrap_or(edits.len());
+        for sighting in &mut self.sightings {
+            sighting.carry_passes(edits.len());
+            // Before the first edit, a fix can only be in code that raftlab does not read, such as a library.
+            sighting.passed_before.retain(|_, earlier| (1..=kept).contains(earlier));
+        }
+        edits.push(edit.clone());
     }
 
     /// Adds what another entry knows of the same problem. The rates of the `fair` tests can replace its rates.
@@ -193,7 +227,12 @@ impl Entry {
         for earlier in &other.sightings {
             match self.sightings.iter_mut().find(|own| own.test == earlier.test) {
                 Some(own) => own.inherit(earlier, fair.contains(&earlier.test)),
-                None if shares_tests => self.sightings.push(earlier.clone()),
+                None if shares_tests => {
+                    // Its passes belong to the edits of the other entry.
+                    let mut sighting = earlier.clone();
+                    sighting.forget_passes();
+                    self.sightings.push(sighting);
+                }
                 None => {}
             }
         }
@@ -224,10 +263,14 @@ impl Entry {
         &self.sightings[0]
     }
 
+    pub(crate) fn reported_finding(&self) -> &Finding {
+        self.finding_of(self.reported())
+    }
+
     /// Returns the seed of the reported run, on the machine that has shown the problem.
     pub(crate) fn reported_seed(&self) -> Seed {
         let seed = self.reported().example.seed;
-        if self.finding_of(self.reported()).is_of_slow_machine() { seed.on_slow_machine() } else { seed }
+        if self.reported_finding().is_of_slow_machine() { seed.on_slow_machine() } else { seed }
     }
 
     pub(crate) fn is_nondeterminism(&self) -> bool {
@@ -261,11 +304,22 @@ impl Entry {
     }
 
     pub(crate) fn is_postponed(&self, code: &Code) -> bool {
-        self.postponed == Some(self.functions_in(code))
+        self.postponed == Some(self.programs_in(code))
     }
 
-    pub(super) fn functions_in(&self, code: &Code) -> Vec<String> {
-        self.functions.keys().filter_map(|key| code.functions.get(key)).cloned().collect()
+    pub(super) fn programs_in(&self, code: &Code) -> Vec<String> {
+        vec![code.program_of(&self.reported().test).to_owned()]
+    }
+
+    /// Returns whether its reported run lacked it when it was last repeated.
+    pub(crate) fn has_passed_again(&self) -> bool {
+        self.reported().evidence.has_example
+    }
+
+    /// Returns whether a finding without a diagnosis can be this problem, wherever its code is now.
+    pub(crate) fn can_be(&self, found: &Finding) -> bool {
+        let is_alike = |entry: &Entry| entry.findings.iter().any(|own| ProblemId::of(found).can_be(ProblemId::of(own)));
+        is_alike(self) || self.if_moved().any(|moved| is_alike(&moved))
     }
 
     /// Returns the sightings whose runs can confirm a fix. Only the reported run has been diagnosed, so the others can

@@ -66,6 +66,7 @@ fn converted(old: OldSighting, rule: &str) -> Sighting {
         tried: vec![old.tried],
         failing: [run_key(seed)].into(),
         evidence: Evidence::default(),
+        passed_before: Default::default(),
         test: old.test,
         test_digest: None,
     }

@@ -14,6 +14,9 @@ use crate::sources::{Function, Move};
 impl Record {
     /// Applies the edits between the last command's code and this one.
     pub(super) fn follow_edits(&mut self, code: &Code) {
+        if let Some(edit) = self.tokens.update(&code.tokens) {
+            self.problems.iter_mut().for_each(|entry| entry.follow_edit(&edit));
+        }
         let moves = self.bodies.moves_to(&code.bodies);
         let mut named = Vec::new();
         for entry in &mut self.problems {

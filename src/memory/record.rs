@@ -4,8 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use super::checks::Checks;
 use super::code::Code;
+use super::edits::Tokens;
 use super::entry::{Entry, Name, State};
-use super::sighting::{CAMPAIGNS, Example, Tried};
+use super::sighting::{CAMPAIGNS, Example, Sighting, Tried};
 use crate::base::OrderBy as _;
 use crate::diagnosis::Problem;
 use crate::runner::internal::{ProblemId, Summary};
@@ -24,6 +25,8 @@ pub(crate) struct Record {
     /// The functions as the last command has seen them.
     #[serde(default)]
     pub(super) bodies: Functions,
+    #[serde(default)]
+    pub(super) tokens: Tokens,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -61,6 +64,11 @@ impl Record {
             let is_fix_undone = entry.state == State::FixedInPlace && !entry.is_edited(code);
             if has_program_again || is_fix_undone {
                 entry.state = State::Open;
+            }
+            if entry.is_in(code) {
+                entry.begin_evidence(code);
+            } else if is_fix_undone {
+                entry.sightings.iter_mut().for_each(Sighting::forget_passes);
             }
         }
         self.tidy();
@@ -152,6 +160,9 @@ impl Record {
     /// Adds what other commands have `stored` since this one has read the record as `base`.
     pub(crate) fn merge(&mut self, base: &Record, stored: &Record) {
         for theirs in stored.problems.iter().filter(|theirs| !base.problems.contains(theirs)) {
+            // Their edits lead to their code.
+            let theirs =
+                &Entry { edits: theirs.edits.clone().filter(|_| stored.tokens == self.tokens), ..theirs.clone() };
             let is_same =
                 |own: &Entry| own.name.id().recurs_in(theirs.name.id()) && theirs.name.id().recurs_in(own.name.id());
             let place = self.problems.iter().position(|own| own.id == theirs.id);
@@ -168,6 +179,8 @@ impl Record {
             let is_ambiguous = own.sightings[0].share_ambiguity(theirs.reported());
             if is_ambiguous || theirs.is_open() && !theirs.programs.is_subset(&own.programs) {
                 own.state = State::Open;
+                own.edits = None;
+                own.sightings.iter_mut().for_each(|sighting| sighting.passed_before.clear());
             } else if !theirs.is_open() && own.programs.is_subset(&theirs.programs) && base.is_open(own.id) {
                 own.state = theirs.state;
             }

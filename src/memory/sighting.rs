@@ -1,6 +1,6 @@
 //! How one test has shown a problem, and which of its runs speak for a fix.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -56,7 +56,7 @@ pub(super) struct Tried {
     pub(super) last: u64,
 }
 
-/// The runs of one changed program. Those of another one say nothing about it.
+/// The runs of one changed program.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(super) struct Evidence {
     program: String,
@@ -85,6 +85,9 @@ pub(crate) struct Sighting {
     /// The keys of some of those that have not passed.
     pub(super) failing: BTreeSet<u64>,
     pub(super) evidence: Evidence,
+    /// The keys of the runs that have counted for earlier programs, each with the number of the entry's edits until then.
+    #[serde(default)]
+    pub(super) passed_before: BTreeMap<u64, usize>,
 }
 
 impl Sighting {
@@ -104,12 +107,29 @@ impl Sighting {
 
     /// Returns whether a pass of this run would be further evidence.
     pub(crate) fn would_count(&self, code: &Code, campaign: Seed, iteration: u64, seed: Seed) -> bool {
-        let is_counted = self.evidence_of(code).is_some_and(|evidence| evidence.passed.contains(&run_key(seed)));
-        !is_counted && (iteration > self.last_tried(campaign) || self.failing.contains(&run_key(seed)))
+        let key = run_key(seed);
+        let has_passed_now = self.evidence_of(code).is_some_and(|evidence| evidence.passed.contains(&key));
+        let is_counted = has_passed_now || self.passed_before.contains_key(&key);
+        !is_counted && (iteration > self.last_tried(campaign) || self.failing.contains(&key))
     }
 
     pub(crate) fn passes(&self, code: &Code) -> u64 {
-        self.evidence_of(code).map_or(0, |evidence| evidence.passed.len() as u64)
+        (self.evidence_of(code).map_or(0, |evidence| evidence.passed.len()) + self.passed_before.len()) as u64
+    }
+
+    /// Keeps the passes so far for the programs after an edit. `earlier` edits have come before that one.
+    pub(super) fn carry_passes(&mut self, earlier: usize) {
+        let passed = std::mem::take(&mut self.evidence.passed);
+        self.passed_before.extend(passed.into_iter().map(|key| (key, earlier)));
+        // The problem may have been back.
+        if self.evidence.is_ambiguous {
+            self.passed_before.clear();
+        }
+    }
+
+    pub(super) fn forget_passes(&mut self) {
+        self.evidence.passed.clear();
+        self.passed_before.clear();
     }
 
     pub(crate) fn is_ambiguous(&self, code: &Code) -> bool {

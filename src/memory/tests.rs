@@ -126,13 +126,70 @@ fn fix_needs_the_reported_run() {
 }
 
 #[test]
-fn each_run_counts_once_and_only_for_its_program() {
+fn each_run_counts_once() {
     let mut record = WRONG.rare();
     REPAIRED.play(&mut record, 31..=50, &[]);
     Campaign { seed: 2, ..REPAIRED }.play(&mut record, [1], &[]);
     assert_eq!(REPAIRED.play(&mut record, 31..=50, &[]), [Change::Unconfirmed { runs: 21, needed: 33 }]);
-    let other = Campaign { program: "c", ..REPAIRED };
-    assert_eq!(other.play(&mut record, 51..=55, &[]), [Change::Unconfirmed { runs: 5, needed: 33 }]);
+}
+
+#[test]
+fn runs_add_up_over_edits_but_the_reported_one_must_pass_after_the_last() {
+    let mut record = Campaign { grant: "a\nb\nc\nd", ..WRONG }.rare();
+    Campaign { grant: "a\nb\nc\nd", ..REPAIRED }.play(&mut record, [7].into_iter().chain(31..=50), &[]);
+    let later = Campaign { program: "c", grant: "first\nb\nc\nd", ..REPAIRED };
+    assert_eq!(later.play(&mut record, 41..=55, &[]), [Change::Unconfirmed { runs: 26, needed: 33 }]);
+    let last = Campaign { program: "d", grant: "first\nb\nc\nlast", ..REPAIRED };
+    assert_eq!(last.play(&mut record, 56..=65, &[]), [Change::NotRepeated]);
+    assert_eq!(last.play(&mut record, [7], &[]), [Change::Fixed { runs: 36 }]);
+}
+
+#[test]
+fn runs_no_longer_count_once_the_problem_or_its_old_code_has_returned() {
+    // The fix is in a function that the report has not named.
+    let wrong = Campaign { grant: "a\nb\nc\nd\ne", ..WRONG };
+    let repaired = Campaign { program: "b", grant: "fix\nb\nc\nd\ne", ..wrong };
+    let mut record = wrong.rare();
+    repaired.play(&mut record, 31..=50, &[]);
+    let runs_after = |mut record: Record, grant| match (Campaign { program: "z", grant, ..wrong }).play(
+        &mut record,
+        [99],
+        &[],
+    )[..]
+    {
+        [Change::Unconfirmed { runs, .. }] => runs,
+        ref other => panic!("{other:?}"),
+    };
+    assert_eq!(runs_after(record.clone(), "fix\nb\nc\nd\nother"), 21);
+    assert_eq!(runs_after(record.clone(), "a\nb\nc\nd\nother"), 1);
+
+    // A print comes and goes. Only its own runs are lost.
+    let mut printed = record.clone();
+    Campaign { program: "c", grant: "fix\nb\nc\nd\ne\nprint", ..wrong }.play(&mut printed, 51..=55, &[]);
+    assert_eq!(runs_after(printed, repaired.grant), 21);
+
+    for blamed in ["vote", "campaign"] {
+        let mut seen = record.clone();
+        Campaign { blamed, ..repaired }.play(&mut seen, [60], &[60]);
+        seen.problems.retain(|entry| entry.name.id().function_of_step() == Some("vote"));
+        assert_eq!(runs_after(seen, "fix\nb\nc\nd\nother"), 1);
+    }
+}
+
+#[test]
+fn runs_only_add_up_over_edits_that_are_known() {
+    // Only a library has changed.
+    let mut record = WRONG.rare();
+    Campaign { program: "b", ..WRONG }.play(&mut record, 31..=50, &[]);
+    let edited = Campaign { program: "c", grant: "more", ..WRONG };
+    assert_eq!(edited.play(&mut record, [51], &[]), [Change::Unconfirmed { runs: 1, needed: 99 }]);
+
+    // Release 0.1.6 has stored no edits.
+    let mut record = WRONG.rare();
+    record.problems[0].edits = None;
+    REPAIRED.play(&mut record, 31..=50, &[]);
+    let edited = Campaign { program: "c", grant: "more", ..REPAIRED };
+    assert_eq!(edited.play(&mut record, [51], &[]), [Change::Unconfirmed { runs: 1, needed: 33 }]);
 }
 
 #[test]

@@ -45,12 +45,13 @@ pub(crate) enum Change {
     New,
 }
 
-impl Change {
-    /// Returns whether it is unknown if the code has the problem.
-    pub(crate) fn is_undecided(self) -> bool {
-        use Change::{Hidden, NotReached, NotRepeated, TestChanged, Unchecked, Unconfirmed};
-        matches!(self, Unconfirmed { .. } | NotRepeated | NotReached | Unchecked | TestChanged | Hidden)
-    }
+/// What has become of the reported run of a problem.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Repetition {
+    Passes,
+    /// It breaks the same rule or check. Only its diagnosis can tell whether the cause is the same.
+    FailsAlike,
+    FailsOtherwise,
 }
 
 /// A problem under the name that the student knows.
@@ -61,6 +62,8 @@ pub(crate) struct Changed {
     pub(crate) change: Option<Change>,
     /// Whether the student has edited its functions before this campaign.
     pub(crate) is_edited: bool,
+    /// Whether its reported run has lacked it in an earlier campaign already, so that a fix is no news.
+    pub(crate) has_passed_before: bool,
     /// The path of the test with its reported run.
     pub(crate) test: String,
 }
@@ -68,7 +71,8 @@ pub(crate) struct Changed {
 impl Changed {
     /// Describes a problem that the record did not have.
     pub(crate) fn of(problem: &Problem<'_>, change: Option<Change>) -> Changed {
-        Changed { name: Name::of(problem), change, is_edited: false, test: problem.lead().result.test.path() }
+        let test = problem.lead().result.test.path();
+        Changed { name: Name::of(problem), change, is_edited: false, has_passed_before: false, test }
     }
 }
 
@@ -89,7 +93,7 @@ struct Tally {
     reached: u64,
     judged: u64,
     is_seen: bool,
-    /// The first run with a finding that can be this problem.
+    /// A run with a finding that can be this problem: the reported one, or else the first.
     suspect: Option<RunResult>,
     /// The line at which the wrong step remains without its symptom.
     wrong_line: Option<u32>,
@@ -163,8 +167,11 @@ impl Tracker {
                 let own = ProblemId::of(entry.finding_of(sighting));
                 result.run.findings().any(|found| ProblemId::of(found).can_be(own))
             };
+            let is_example = run_key(result.seed) == run_key(sighting.example.seed);
             if can_show(entry) || entry.if_moved().any(|moved| can_show(&moved)) {
-                tally.suspect.get_or_insert_with(|| result.clone());
+                if tally.suspect.is_none() || place == 0 && is_example {
+                    tally.suspect = Some(result.clone());
+                }
                 entry.sightings[place].evidence_mut(&self.code).is_ambiguous = true;
                 continue;
             }
@@ -174,7 +181,6 @@ impl Tracker {
                 continue;
             }
             tally.judged += u64::from(has_reached);
-            let is_example = run_key(result.seed) == run_key(sighting.example.seed);
             let is_short = !result.run.has_reached(finding.at.unwrap_or_default().min(sighting.latest));
             tally.is_example_short |= place == 0 && is_example && is_short;
             let passes = sighting.passes(&self.code);
@@ -187,6 +193,20 @@ impl Tracker {
                 evidence.passed.insert(run_key(result.seed));
             }
         }
+    }
+
+    /// Compares a run that is repeated for an open problem with its earlier play. Returns none if it passes, but says nothing.
+    pub(crate) fn repetition(&self, place: usize, result: &RunResult) -> Option<Repetition> {
+        let entry = self.entry(place);
+        if result.run.findings().any(|finding| entry.can_be(finding)) {
+            return Some(Repetition::FailsAlike);
+        }
+        let sighting = entry.sightings.iter().find(|sighting| sighting.test == result.test.path())?;
+        let is_judged = self.checks.have_judged(result, entry.finding_of(sighting), entry.unread.as_deref());
+        if !is_judged || entry.is_in(&self.code) {
+            return None;
+        }
+        Some(if result.run.outcome.passed() { Repetition::Passes } else { Repetition::FailsOtherwise })
     }
 
     /// Notes which problems some runs with their diagnoses have shown.
@@ -213,6 +233,11 @@ impl Tracker {
 
     pub(crate) fn note_unverified(&mut self, place: usize) {
         self.tallies[place].is_unverified = true;
+    }
+
+    /// Returns whether a diagnosed run of this campaign has shown a problem.
+    pub(crate) fn is_seen(&self, place: usize) -> bool {
+        self.tallies[place].is_seen
     }
 
     /// Returns a run whose diagnosis can tell whether a hidden problem is still there.
@@ -285,23 +310,34 @@ impl Tracker {
     }
 
     /// Ends the runs for an open problem, and closes it if it is fixed. With `has_spent_budget`, later checks only try
-    /// to confirm a fix after another edit of its functions.
+    /// to confirm a fix after another edit.
     pub(crate) fn settle(&mut self, place: usize, has_spent_budget: bool) -> Changed {
-        let change = self.change(place);
-        let is_edited = self.before.problems[place].is_edited(&self.code);
+        let changed = self.changed(place);
         let entry = &mut self.record.problems[place];
-        match change {
+        match changed.change {
             Some(Change::Fixed { .. }) => {
-                entry.state = if is_edited { State::FixedInPlace } else { State::FixedElsewhere };
-                self.tallies[place].announced = change;
+                entry.state = if changed.is_edited { State::FixedInPlace } else { State::FixedElsewhere };
+                self.tallies[place].announced = changed.change;
             }
             Some(Change::TestChanged) => entry.state = State::TestChanged,
             Some(Change::Unconfirmed { .. }) if has_spent_budget => {
-                entry.postponed = Some(entry.functions_in(&self.code))
+                entry.postponed = Some(entry.programs_in(&self.code))
             }
             _ => {}
         }
-        Changed { name: entry.name.clone(), change, is_edited, test: entry.reported().test.clone() }
+        changed
+    }
+
+    /// Describes a problem as the runs so far have left it.
+    pub(crate) fn changed(&self, place: usize) -> Changed {
+        let (entry, before) = (self.entry(place), &self.before.problems[place]);
+        Changed {
+            name: entry.name.clone(),
+            change: self.change(place),
+            is_edited: before.is_edited(&self.code),
+            has_passed_before: before.has_passed_again(),
+            test: entry.reported().test.clone(),
+        }
     }
 
     /// Returns the record after the campaign. `code` can know more functions than at its beginning. `is_complete` says that
