@@ -69,6 +69,7 @@ fn runs_solution_here(command: &Command) -> bool {
         Command::Watch(_) => false,
         Command::New(_)
         | Command::Doctor(_)
+        | Command::Problems(_)
         | Command::Show(_)
         | Command::Grade(_)
         | Command::Merge(_)

@@ -1,4 +1,4 @@
-//! Finds the run that shows a problem of a solution's last campaign, so that nobody has to type a seed.
+//! Finds the run that shows an open problem of a solution, so that nobody has to type a seed.
 
 use std::path::Path;
 
@@ -8,6 +8,7 @@ use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::count;
 use crate::runner::internal::{Diagnosis, Finding, Manifest, Rules, StoredCampaign, Symptom};
+use crate::workflow::campaign::open_problems::OpenProblems;
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::Failed;
 use crate::workflow::folders::history::campaigns_of;
@@ -15,56 +16,69 @@ use crate::workflow::folders::runs::RUNS;
 use crate::workflow::output;
 
 pub(super) struct LastProblem {
-    pub(super) example: Symptom,
-    pub(super) diagnosis: Diagnosis,
+    /// The path of its run's test.
+    pub(super) test: String,
+    pub(super) finding: Finding,
     pub(super) is_error: bool,
-    pub(super) campaign: StoredCampaign,
+    /// None if only an earlier campaign than the last has shown it.
+    pub(super) shown: Option<(Symptom, Diagnosis, StoredCampaign)>,
 }
 
-/// Returns the problem with this number, counted from 1. Adds the campaign's options to `args`.
+/// Returns the problem with this number, counted from 1. Adds its seed and its campaign's options to `args`.
 pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<LastProblem, Failed> {
-    let solution = Subject::find(&args.subject, own)?;
-    let Some(campaign) = last_campaign(&solution) else {
-        return Err(Failed::usage(
-            "this solution has no results yet: run `raftlab check` first, or name a test and its --seed",
-        ));
-    };
-    let summary = campaign.read_summary().map_err(Failed::usage)?;
-    let (problems, folder) = (summary.problems(), campaign.folder.display());
-    let Some(problem) = number.checked_sub(1).and_then(|place| problems.get(place)) else {
+    let open = OpenProblems::of(&Subject::find(&args.subject, own)?)?;
+    let (campaign, summary) = open.last.as_ref().map(|(campaign, summary)| (campaign, summary)).unzip();
+    let (shown, earlier) = (summary.map(|summary| summary.problems()).unwrap_or_default(), open.earlier());
+    let all = shown.len() + earlier.len();
+    if !(1..=all).contains(&number) {
+        let results = campaign.map(|campaign| format!(" The last results are in {}.", campaign.folder.display()));
         return Err(Failed::usage(format!(
-            "there is no problem {number}: the last results, in {folder}, have {}. For any other run, name a test and its --seed or --iteration",
-            count(problems.len() as u64, "problem")
+            "there is no problem {number}: this solution has {}.{} For any other run, name a test and its --seed or --iteration",
+            count(all as u64, "open problem"),
+            results.unwrap_or_default()
         )));
+    }
+    let (problem, seed, origin) = match shown.get(number - 1).zip(open.last.as_ref()) {
+        Some((problem, (campaign, summary))) => {
+            let example @ Symptom { result, finding, .. } = problem.lead();
+            // The user may have interrupted the campaign because this run would not end.
+            args.end_hangs |= result.needs_end_of_hangs() || summary.has_interrupted_runs;
+            let shown = Some((example.clone(), problem.diagnosis().clone(), campaign.clone()));
+            let found =
+                LastProblem { test: result.test.path(), finding: finding.clone(), is_error: problem.is_error, shown };
+            (found, result.seed, format!("in {}", campaign.folder.display()))
+        }
+        None => {
+            let entry = earlier[number - 1 - shown.len()];
+            let (test, finding) = (entry.reported().test.clone(), entry.reported_finding().clone());
+            args.end_hangs = true;
+            let found = LastProblem { test, finding, is_error: entry.is_error, shown: None };
+            (found, entry.reported_seed(), "from an earlier command".to_owned())
+        }
     };
-    let Options { subject, lab, rules } = Options::of(&campaign)?;
-    args.subject.reference_raft |= subject.reference_raft;
-    args.subject.go_version = args.subject.go_version.take().or(subject.go_version);
-    if args.lab.options().is_empty() {
-        args.lab = lab;
+    if let Some(campaign) = campaign {
+        add_options(args, campaign, &problem)?;
     }
-    if args.rules.is_default() {
-        args.rules = rules;
-    }
-    let result = &problem.lead().result;
-    args.seed = Some(result.seed);
-    // The user may have interrupted the campaign because this run would not end.
-    args.end_hangs |= result.needs_end_of_hangs() || summary.has_interrupted_runs;
+    args.seed = Some(seed);
     // A copy with probes repeats the command of its original, which has already said this.
     if crate::probes::table().is_none() {
-        output::note(&format!(
-            "problem {number} of {} in {folder}: `{} --seed {}`",
-            problems.len(),
-            result.test.path(),
-            result.seed
-        ));
+        output::note(&format!("problem {number} of {all} {origin}: `{} --seed {seed}`", problem.test));
     }
-    Ok(LastProblem {
-        example: problem.lead().clone(),
-        diagnosis: problem.diagnosis().clone(),
-        is_error: problem.is_error,
-        campaign,
-    })
+    Ok(problem)
+}
+
+fn add_options(args: &mut RunArgs, campaign: &StoredCampaign, problem: &LastProblem) -> Result<(), Failed> {
+    let Options { subject, lab, rules } = Options::of(campaign)?;
+    args.subject.reference_raft |= subject.reference_raft;
+    args.subject.go_version = args.subject.go_version.take().or(subject.go_version);
+    let has_test = campaign.manifest.tests.iter().any(|test| test.info.path() == problem.test);
+    if args.lab.options().is_empty() && has_test {
+        args.lab = lab;
+    }
+    if args.rules.is_default() && problem.shown.is_some() {
+        args.rules = rules;
+    }
+    Ok(())
 }
 
 /// Returns how a run has failed in the last campaign, and that campaign, if that has had another program than `subject`,

@@ -11,6 +11,7 @@
 //! | `until_new` | The beginning and the end of `--until-new` |
 //! | `single_run`, `last_problem` | The run that `raftlab replay`, `shrink` and `view` repeat |
 //! | `questions` | `raftlab replay --writes`, `--code`, `--line` and `--goroutines` |
+//! | `revisit`, `early_report` | What `raftlab check` says of earlier problems and of new failures while it runs |
 //! | `answer`, `experiment` | The end of `raftlab check` and of a gate |
 //! | `view` | Options for viewing traces as text |
 //! | `diagram`, `drawings` | `raftlab view`, and the diagrams beside a report |
@@ -30,6 +31,7 @@ mod diagram;
 #[cfg(feature = "go")]
 mod doctor;
 mod drawings;
+mod early_report;
 mod experiment;
 mod explain;
 mod failed;
@@ -44,6 +46,7 @@ mod list;
 mod manual;
 mod merge;
 mod new;
+mod problems;
 mod questions;
 mod replay;
 mod report;
@@ -155,6 +158,7 @@ fn dispatch(args: Args, arguments: &[OsString], own: Own<'_>, bugs: Option<Bugs>
         #[cfg(not(feature = "go"))]
         Command::Doctor(_) => Err(Failed::not_built_in("go")),
         Command::Watch(args) => watch::run(*args, arguments, own),
+        Command::Problems(args) => problems::run(&args, own),
         Command::Replay(mut args) => replay::run(&mut args, arguments, own, color),
         Command::Shrink(mut args) => shrink::run(&mut args, own),
         Command::Show(args) => show::run(&args, color),

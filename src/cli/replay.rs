@@ -128,8 +128,7 @@ pub(super) fn run(
             if single.is_error {
                 verdict.keep_error(place);
             }
-            let text =
-                Page::new(terminal_width(), &single.listing).problem(&verdict.problems, place, &summary, usize::MAX);
+            let text = Page::new(terminal_width(), &single.listing).problem(&verdict.problems, place, &summary);
             output::say(&format!("\n{text}\nFor all details of this run:\n{}", single.replay.of_run(&result)));
             let problem = &verdict.problems[place];
             if let Some(question) = NextQuestion::about(&result, &problem.lead().finding, problem.diagnosis()) {

@@ -1,15 +1,84 @@
-//! The beginning of `raftlab check`: are the problems of the last one still there?
+//! Tells the student during `raftlab check` whether the problems of the last one are still there.
 
-use crate::report::{count, terminal_width, wrap};
+use crate::memory::{Change, Changed, Repetition, Tracker};
+use crate::report::{
+    Human, count, folded_lines, repetition_line, settled_line, still_passing_line, terminal_width, wrap,
+};
+use crate::runner::internal::{Phase, Request, RunResult, Work};
 use crate::workflow::campaign::plan::Plan;
-use crate::workflow::campaign::revisit::{Revisit, SECONDS};
+use crate::workflow::campaign::revisit::{Findings, Revisit};
 
-pub(super) fn announcement(revisit: &Revisit, plan: &Plan) -> String {
-    let problems = count(revisit.waiting() as u64, "earlier problem");
-    let text = if plan.schedule.going_back.is_some_and(|how| how.only_confirms) {
-        format!("Going back to {problems}; Ctrl-C keeps the runs so far")
-    } else {
-        format!("Going back to {problems} first, for up to about {SECONDS} s of CPU time")
-    };
-    wrap(&text, terminal_width(), 2)
+/// Prints news at once. All other answers wait for the end of their phase, and then share a line with those of the same kind.
+pub(super) struct Answers<'a> {
+    plan: &'a Plan,
+    pub(super) revisit: Revisit,
+    unsaid: Vec<Changed>,
+}
+
+impl<'a> Answers<'a> {
+    pub(super) fn new(plan: &'a Plan, revisit: Revisit) -> Answers<'a> {
+        Answers { plan, revisit, unsaid: Vec::new() }
+    }
+
+    pub(super) fn announce(&self, human: &Human) {
+        let problems = count(self.revisit.waiting() as u64, "earlier problem");
+        let only_confirms = self.plan.schedule.going_back.is_some_and(|how| how.only_confirms);
+        say(
+            human,
+            &format!("Going back to {problems}{}", if only_confirms { "; Ctrl-C keeps the runs so far" } else { "" }),
+        );
+    }
+
+    /// Says what has become of a run, if a problem was reported with it.
+    pub(super) fn add_run(&mut self, human: &Human, tracker: &Tracker, result: &RunResult) {
+        for (changed, repetition) in self.revisit.answers(self.plan, tracker, result) {
+            if changed.has_passed_before && repetition != Repetition::FailsAlike {
+                self.unsaid.push(changed);
+            } else {
+                say(human, &repetition_line(&changed, repetition, &result.wording.terms));
+            }
+        }
+    }
+
+    pub(super) fn look_for_first_problem(&mut self, human: &Human, tracker: &mut Tracker, findings: &mut Findings<'_>) {
+        let first = self.revisit.end_at_first_problem(self.plan, tracker, findings);
+        if let Some(line) = first.and_then(|first| settled_line(&first, &findings.summary.terms)) {
+            say(human, &line);
+        }
+    }
+
+    /// Returns the next runs of a phase, whose runs so far have cost `spent`.
+    pub(super) fn request(
+        &mut self,
+        human: &Human,
+        phase: Phase,
+        tracker: &mut Tracker,
+        findings: &mut Findings<'_>,
+        spent: Work,
+    ) -> Option<Request> {
+        let terms = &findings.summary.terms;
+        if phase == Phase::ReportedRuns {
+            let request = self.revisit.reported_runs(self.plan);
+            if request.is_none() {
+                still_passing_line(&std::mem::take(&mut self.unsaid), terms).inspect(|line| say(human, line));
+            }
+            return request;
+        }
+        let (request, settled) = self.revisit.confirm(self.plan, tracker, findings, spent);
+        for changed in settled {
+            let is_news = matches!(changed.change, Some(Change::Fixed { .. })) && !changed.has_passed_before;
+            match settled_line(&changed, terms) {
+                Some(line) if is_news => say(human, &line),
+                _ => self.unsaid.push(changed),
+            }
+        }
+        if request.is_none() {
+            folded_lines(&std::mem::take(&mut self.unsaid), terms).iter().for_each(|line| say(human, line));
+        }
+        request
+    }
+}
+
+fn say(human: &Human, line: &str) {
+    human.begin(&wrap(line, terminal_width(), 2));
 }

@@ -15,13 +15,14 @@ use crate::lab::Test;
 use crate::oracle::SAMPLED_RULES;
 use crate::report::{ReplayCommand, count};
 use crate::runner::internal::{
-    Diagnosis, Explanation, Finding, Manifest, Pulse, Run, RunConfig, RunResult, Summary, Suspects, Symptom, confirm,
-    explain, play_watched,
+    Diagnosis, Explanation, Finding, Pulse, Run, RunConfig, RunResult, Summary, Suspects, Symptom, confirm, explain,
+    play_watched,
 };
 use crate::sources::Listing;
 use crate::trace::internal::Sink;
 use crate::workflow::campaign::again::{self, is_alike};
 use crate::workflow::campaign::locate::{best_examples, lines_of, summary_of};
+use crate::workflow::campaign::plan::SEED;
 use crate::workflow::campaign::probed_crate::ProbedCrate;
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::{Exit, Failed};
@@ -75,7 +76,7 @@ impl SingleRun {
                     ))
                 };
                 let last = last_problem::find(name.parse().map_err(lacks_seed)?, args, own)?;
-                (last.example.result.test.path(), Some(last))
+                (last.test.clone(), Some(last))
             }
         };
         let mut names = vec![name];
@@ -107,37 +108,41 @@ impl SingleRun {
             diagnosis: None,
             subject: Arc::new(subject),
         };
-        let Some(LastProblem { example, diagnosis, campaign, .. }) = earlier else { return Ok(single) };
-        if SAMPLED_RULES.contains(&&*example.finding.rule) && !single.config.has_in_sample(&single.test, seed) {
+        let Some(LastProblem { finding, shown, .. }) = earlier else { return Ok(single) };
+        if SAMPLED_RULES.contains(&&*finding.rule) && !single.config.has_in_sample(&single.test, seed) {
             single.config = single.config.with_compared_seeds(vec![seed]);
         }
-        single.problem = if single.subject.differs_from(&campaign) {
-            single.find_again(example, &campaign.manifest)?
-        } else {
-            single.diagnosis = Some(diagnosis).filter(|known| !known.locations.is_empty());
-            Some(example)
+        single.problem = match shown {
+            Some((_, _, campaign)) if single.subject.differs_from(&campaign) => {
+                single.find_again(&finding, &change_since(&campaign.manifest.raftlab), campaign.manifest.seed())?
+            }
+            Some((example, diagnosis, _)) => {
+                single.diagnosis = Some(diagnosis).filter(|known| !known.locations.is_empty());
+                Some(example)
+            }
+            None => single.find_again(&finding, "the code may have changed since", SEED)?,
         };
         Ok(single)
     }
 
-    /// Returns a problem as the changed code has it. If its seed no longer shows it, this searches for one that does.
-    fn find_again(&mut self, problem: Symptom, campaign: &Manifest) -> Result<Option<Symptom>, Failed> {
+    /// Returns a problem as the code has it after a `change`. If its seed no longer shows it, this searches for one that does
+    /// among those of a `campaign`.
+    fn find_again(&mut self, wanted: &Finding, change: &str, campaign: Seed) -> Result<Option<Symptom>, Failed> {
         let SingleRun { test, config, seed, patience, .. } = &*self;
-        let (change, path, rule) = (change_since(&campaign.raftlab), test.path(), &problem.finding.rule);
+        let (path, rule) = (test.path(), &wanted.rule);
         let stuck = format!("{change}, and this run no longer ends. To see why, name it: `{path} --seed {seed}`");
         let mut result = self.result(play_watched(test, config, *seed, None, *patience, move |_| {
             output::error(&stuck);
             std::process::exit(Exit::Failed as i32);
         }));
-        let finding_in =
-            |result: &RunResult| result.run.findings().find(|own| is_alike(own, &problem.finding)).cloned();
+        let finding_in = |result: &RunResult| result.run.findings().find(|own| is_alike(own, wanted)).cloned();
         if finding_in(&result).is_none() {
             output::note(&format!(
                 "{change}, and this seed no longer shows that problem ({rule}); searching up to {} runs of {path} for it, for {:?} at most",
                 again::RUNS,
                 again::TIME
             ));
-            let searched = again::search(test, config, campaign.seed(), *patience, &problem.finding);
+            let searched = again::search(test, config, campaign, *patience, wanted);
             let (found, runs) = searched.map_err(Failed::trouble)?;
             let Some(found) = found else {
                 let runs = count(runs, "run");
@@ -147,9 +152,9 @@ impl SingleRun {
             output::note(&format!("found it again: `{path} --seed {}`", found.seed));
             (self.seed, self.iteration, result) = (found.seed, found.iteration, found);
         }
-        let mut again = problem.clone();
-        again.finding = finding_in(&result).expect("the run has it");
-        again.result = result;
+        let finding = finding_in(&result).expect("the run has it");
+        let mut again = summary_of(&result).symptoms.of(&finding, &result).expect("each finding has a symptom").clone();
+        again.finding = finding;
         Ok(Some(again))
     }
 

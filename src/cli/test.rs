@@ -1,32 +1,34 @@
 //! `raftlab test` and `raftlab check`: runs a campaign and reports the results.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 use std::rc::Rc;
 use std::time::Duration;
 
+use super::early_report::EarlyReport;
+use super::revisit::Answers;
 use super::shrink::{Destination, FailedRun, shrink_to};
-use super::{report, revisit, until_new};
+use super::{report, until_new};
 use crate::gate::Comparison;
 use crate::lab::Test;
 use crate::memory::{Changes, Tracker};
 use crate::report::internal::{
-    Account, GateChanges, Human, Json, Page, Prints, comparison_text, count, first_text, fixes_text, quoted,
-    remarks_text, settled_line, terminal_width, vet_text, wrap,
+    Account, GateChanges, Human, Json, Prints, comparison_text, count, fixes_text, quoted, remarks_text,
+    terminal_width, vet_text, wrap,
 };
 use crate::runner::internal::{
-    Diagnosis, Effort, Explanation, Listener, Locations, Opening, RunResult, Summary, Symptom, Work, explain, play,
-    write_whole,
+    Activity, Diagnosis, Effort, Explanation, Listener, Locations, Outlook, Phase, Progress, Request, RunResult,
+    Summary, Symptom, Work, explain, play, write_whole,
 };
 use crate::verdict::{Context, Status, Verdict};
 use crate::workflow::campaign::estimate;
 use crate::workflow::campaign::gate::Gate;
-use crate::workflow::campaign::locate::{EarlyLines, diagnose};
 use crate::workflow::campaign::memory::Memory;
-use crate::workflow::campaign::plan::{Plan, Screen};
+use crate::workflow::campaign::plan::{Plan, Screen, cores};
 use crate::workflow::campaign::results::Results;
-use crate::workflow::campaign::revisit::Revisit;
+use crate::workflow::campaign::revisit::{Findings, Revisit};
 use crate::workflow::campaign::steps::{Campaign, Finished, Start};
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::folders::runs;
@@ -38,16 +40,10 @@ const SHRINK_TIME: Duration = Duration::from_secs(60);
 /// Maximum number of mistakes that `--shrink` writes a test for.
 const SHRUNK: usize = 5;
 
-/// Number of seconds that a user can wait for the explanation of a failure.
-const SOON: f64 = 3.0;
-
-/// A check that ends within this time only explains its failure on the last screen.
-const SHORT_CHECK: Duration = Duration::from_secs(8);
-
 pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     let (campaign, Start { progress, results, mut memory, tracker, revisit }) = Campaign::open(plan)?;
     let plan = &campaign.plan;
-    let mut reporter = Reporter::new(&campaign, results, progress.played(), tracker, revisit);
+    let mut reporter = Reporter::new(&campaign, results, &progress, tracker, revisit);
     reporter.show_plan();
 
     let mut finished = campaign.run(progress, reporter.human.bar(), &mut reporter)?;
@@ -56,7 +52,7 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     // The gate decides which runs show the problems, so it comes before the search for their lines.
     let mut gate = reporter.results.take_gate();
     let comparison = gate.as_mut().and_then(|gate| reporter.compare(gate, &mut finished.summary));
-    campaign.locate(&mut finished.summary, reporter.early.take().unwrap_or_default().found);
+    reporter.locate(&mut finished.summary);
     reporter.store(|results| results.add_locations(&finished.summary));
     let changes = reporter.remember(&mut memory, &finished.summary);
 
@@ -161,19 +157,22 @@ struct Reporter<'a> {
     campaign: &'a Campaign,
     results: Results,
     tracker: Tracker,
-    revisit: Option<Revisit>,
+    /// None unless it goes back to earlier problems.
+    answers: Option<Answers<'a>>,
+    /// None unless it is a check.
+    phase: Option<Phase>,
+    /// The time that its rounds will take.
+    outlook: Outlook,
+    /// The runs of a check in the order of their verdicts. These include the `held` ones, which wait for the slow machine.
+    heard: Summary,
+    /// Whether each of these comes from the cache, by its test and its iteration.
+    held: BTreeMap<(usize, u64), bool>,
     /// Number of runs that an earlier command has stored.
     before: u64,
     /// Whether all problems and the statistics are shown. `check` and a gate have their last screen instead.
     shows_details: bool,
-    /// None if lines are only searched at the end.
-    early: Option<EarlyLines>,
-    /// Whether the next failure is explained at once, if the campaign goes on.
-    explains_early: bool,
-    /// The same for the next run that fails its test. The first failure may only have broken a rule.
-    explains_failed_test: bool,
-    /// Such an explanation, until it is clear that the last screen of a check will not repeat it in a moment.
-    pending: Option<String>,
+    early: EarlyReport<'a>,
+    has_named_poll: bool,
     /// Whether `--until-new` has reached its goal.
     has_found_new: bool,
     /// The runs that Ctrl-C has stopped after an error.
@@ -188,11 +187,12 @@ impl<'a> Reporter<'a> {
     fn new(
         campaign: &'a Campaign,
         results: Results,
-        before: u64,
+        progress: &Progress,
         tracker: Tracker,
         revisit: Option<Revisit>,
     ) -> Reporter<'a> {
         let plan = &campaign.plan;
+        let before = progress.played();
         let runs = plan.runs().map(|runs| runs - before);
         let mut human =
             Human::new(runs, plan.output.progress, plan.output.quiet, plan.output.verbose, plan.output.replay.clone())
@@ -201,30 +201,24 @@ impl<'a> Reporter<'a> {
         if plan.output.progress_lines {
             human = human.with_progress_lines();
         }
-        let has_answer = plan.output.has_answer();
-        if has_answer {
-            human = human.with_checklist();
+        if plan.output.has_answer() {
+            human = human.for_check(&progress.summary);
         }
         let json = plan.output.json.then(|| Json::new(output::reserved_stdout(), plan.output.replay.clone()));
-        let explains_early = plan.is_followed()
-            && !plan.output.gate.allows_known()
-            && !plan.schedule.until_new
-            && !plan.output.quiet
-            && !plan.output.verbose
-            && !plan.schedule.verdict_only;
-        let explains_failed_test = explains_early && has_answer;
         let shows_details = matches!(plan.output.screen, Screen::Summary) || plan.output.verbose || plan.output.quiet;
         Reporter {
             campaign,
             results,
             tracker,
-            revisit,
+            answers: revisit.map(|revisit| Answers::new(plan, revisit)),
+            phase: None,
+            outlook: Outlook::default(),
+            heard: progress.summary.clone(),
+            held: BTreeMap::new(),
             before,
             shows_details,
-            early: (plan.is_followed() && !plan.schedule.verdict_only).then(EarlyLines::default),
-            explains_early,
-            explains_failed_test,
-            pending: None,
+            early: EarlyReport::new(campaign),
+            has_named_poll: false,
             has_found_new: false,
             interrupted: Vec::new(),
             human,
@@ -258,13 +252,21 @@ impl<'a> Reporter<'a> {
         if let Some(note) = estimate::note(plan, self.before) {
             self.human.begin(&note);
         }
-        if let Some(revisit) = &self.revisit {
-            self.human.begin(&revisit::announcement(revisit, plan));
+        if let Some(answers) = &self.answers {
+            answers.announce(&self.human);
         }
     }
 
     fn has_only_gone_back(&self) -> bool {
-        self.revisit.as_ref().is_some_and(Revisit::ends_check)
+        self.answers.as_ref().is_some_and(|answers| answers.revisit.ends_check())
+    }
+
+    /// Adds the source lines of all findings.
+    fn locate(&mut self, summary: &mut Summary) {
+        // After Ctrl-C, only these examples have lines.
+        summary.symptoms.take_earliest_of(&self.heard.symptoms);
+        let known = std::mem::take(&mut self.early.lines.found);
+        self.human.explaining(|| self.campaign.locate(summary, known));
     }
 
     fn keep_interrupted(&mut self, summary: &mut Summary) {
@@ -279,18 +281,8 @@ impl<'a> Reporter<'a> {
     /// Adds the campaign to the solution's record, and returns what has become of its problems.
     fn remember(&mut self, memory: &mut Memory, summary: &Summary) -> Changes {
         self.human.bar().finish_and_clear();
-        let is_complete = !self.has_only_gone_back() && !self.human.is_going_back;
-        let mut changes = memory.conclude(
-            &mut self.tracker,
-            summary,
-            &self.campaign.plan,
-            is_complete,
-            self.campaign.is_interrupted(),
-        );
-        if let Some(revisit) = &self.revisit {
-            changes.earlier.retain(|changed| revisit.is_worth_telling(changed));
-        }
-        changes
+        let is_complete = !self.has_only_gone_back() && self.phase != Some(Phase::ReportedRuns);
+        memory.conclude(&mut self.tracker, summary, &self.campaign.plan, is_complete, self.campaign.is_interrupted())
     }
 
     fn show_findings(&mut self, Finished { summary, elapsed, coverage, .. }: &mut Finished) {
@@ -371,32 +363,37 @@ impl<'a> Reporter<'a> {
         self.human.line(&format!("{} · tested {}", text.trim_end(), plan.subject.full_name()));
     }
 
-    /// Describes the most urgent mistake of a failed run, while the campaign goes on.
-    fn show_early(&mut self, result: &RunResult) {
-        let plan = &self.campaign.plan;
-        let known = self.early.as_ref().map(|early| early.found.clone()).unwrap_or_default();
-        let summary = diagnose(plan, result, known, &self.campaign.interrupted);
-        if plan.output.has_answer() {
-            let page = Page::new(terminal_width(), &plan.subject.listing());
-            self.pending = Some(format!("\n{}", page.first_problem(&summary, &plan.output.replay)));
-        } else {
-            self.human.line(&first_text(&summary, &plan.output.replay));
+    /// Shows a run of a check, and explains as much as its phase allows.
+    fn hear(&mut self, result: &RunResult, summary: &Summary, phase: Phase) {
+        self.heard.add(result);
+        let place = summary.place_of(result);
+        let cached = self.held.iter().filter(|((test, _), is_cached)| *test == place && **is_cached);
+        self.heard.tests[place].cached = summary.tests[place].cached + cached.count() as u64;
+        self.human.list_run(result, &self.heard);
+        if let Some(answers) = &mut self.answers {
+            answers.add_run(&self.human, &self.tracker, result);
         }
+        if phase >= Phase::OtherFailures {
+            self.early.locate_all(&self.human, &self.heard);
+        }
+        if phase >= Phase::FirstFailure && !result.run.outcome.passed() {
+            self.early.explain_leading(&self.human, &self.heard);
+        }
+        self.early.show_pending(&self.human);
     }
 
-    fn show_pending(&mut self) {
-        if let Some(text) = self.pending.take_if(|_| self.human.bar().elapsed() >= SHORT_CHECK) {
-            self.human.line(&text);
+    fn name_costly_poll(&mut self) {
+        if !self.has_named_poll
+            && let Some(place) = self.campaign.plan.subject.costly_poll()
+        {
+            self.has_named_poll = true;
+            let note = format!(
+                "note: the loop at {} wakes up about every millisecond. That is no error, but it makes these runs \
+                 slow. Sleep for 10 ms there, or wait for a channel or a sync.Cond.",
+                place.escape_debug()
+            );
+            self.human.begin(&wrap(&note, terminal_width(), 2));
         }
-    }
-
-    /// Returns whether the summary is still some seconds away.
-    fn goes_on(&self, summary: &Summary) -> bool {
-        let left = self.campaign.plan.runs().map(|runs| runs.saturating_sub(summary.played()) as f64);
-        let cpu: f64 = summary.tests.iter().map(|test| test.cpu.as_secs_f64()).sum();
-        let is_long = left
-            .is_none_or(|left| left * cpu / summary.played() as f64 > SOON * self.campaign.plan.schedule.jobs as f64);
-        is_long && self.campaign.plan.schedule.max_failures != Some(1)
     }
 
     /// Changes the stored results, and reports if that fails.
@@ -446,28 +443,32 @@ impl<'a> Reporter<'a> {
 impl Listener for Reporter<'_> {
     fn run_finished(&mut self, result: &RunResult, summary: &Summary) {
         self.human.show_run(result, summary);
-        self.show_pending();
-        let used = self.campaign.plan.subject.used_files();
+        let plan = &self.campaign.plan;
+        let used = plan.subject.used_files();
         self.store(|results| results.add(result, &used));
         if let Some(json) = &mut self.json {
             json.write_run(result);
         }
         self.tracker.add(result);
-        // Each round of going back ends with a search for lines.
-        if self.human.is_going_back {
+        self.name_costly_poll();
+        if let Some(phase) = self.phase {
+            // The slow machine only replaces a result if it has found a new error.
+            let was_held = self.held.remove(&(summary.place_of(result), result.iteration)).is_some();
+            if !was_held || result.seed.is_of_slow_machine() {
+                self.hear(result, summary, phase);
+            }
             return;
         }
-        let Campaign { plan, interrupted, .. } = self.campaign;
-        let Some(early) = &mut self.early else { return };
-        if early.add(plan, result, summary, interrupted) && plan.schedule.until_new {
-            self.has_found_new |= until_new::has_found(&self.tracker, plan, summary, &early.found);
+        if self.early.locate_all(&self.human, summary) && plan.schedule.until_new {
+            self.has_found_new |= until_new::has_found(&self.tracker, plan, summary, &self.early.lines.found);
         }
-        let is_first_error = !result.run.outcome.passed() && std::mem::take(&mut self.explains_early);
-        let is_first_failed_test =
-            result.run.checks_met == Some(false) && std::mem::take(&mut self.explains_failed_test);
-        if (is_first_error || is_first_failed_test) && self.goes_on(summary) {
-            self.show_early(result);
-        }
+        self.early.show_first_failure(&self.human, result, summary);
+    }
+
+    fn run_held(&mut self, result: &RunResult, is_cached: bool, summary: &Summary) {
+        self.held.insert((summary.place_of(result), result.iteration), is_cached);
+        self.name_costly_poll();
+        self.hear(result, summary, Phase::Verdict);
     }
 
     fn run_interrupted(&mut self, result: RunResult) {
@@ -478,18 +479,53 @@ impl Listener for Reporter<'_> {
         self.has_found_new
     }
 
-    fn opening(&mut self, summary: &Summary, spent: Work) -> Opening {
-        let Some(revisit) = &mut self.revisit else { return Opening::GoOn };
-        let Campaign { plan, interrupted, .. } = self.campaign;
-        let (opening, settled) = revisit.next(plan, &mut self.tracker, summary, spent, interrupted);
-        for line in settled.iter().filter_map(|changed| settled_line(changed, &summary.terms)) {
-            self.human.begin(&wrap(&line, terminal_width(), 2));
+    fn begins(&mut self, phase: Phase, _: &Summary) -> bool {
+        self.phase = Some(phase);
+        // A check that ends early explains the rest on its last screen.
+        if self.has_only_gone_back() && !matches!(phase, Phase::ReportedRuns | Phase::FirstFailure | Phase::Fixes) {
+            return false;
         }
-        if let Some(early) = &mut self.early {
-            early.found = revisit.locations.clone();
+        match phase {
+            Phase::FirstFailure => {
+                self.early.explain_leading(&self.human, &self.heard);
+                if let Some(answers) = &mut self.answers {
+                    let (locations, interrupted) = (&mut self.early.lines.found, &*self.campaign.interrupted);
+                    let findings = &mut Findings { summary: &self.heard, locations, interrupted };
+                    self.human.explaining(|| answers.look_for_first_problem(&self.human, &mut self.tracker, findings));
+                }
+            }
+            Phase::Verdict => {
+                self.early.show_pending(&self.human);
+                self.human.await_verdict(&self.heard);
+            }
+            Phase::Fixes => self.early.show_pending(&self.human),
+            Phase::OtherFailures => _ = self.early.locate_all(&self.human, &self.heard),
+            Phase::ReportedRuns | Phase::SlowMachine | Phase::MoreSeeds => {}
         }
-        self.human.is_going_back = revisit.waiting() > 0;
-        opening
+        true
+    }
+
+    fn request(&mut self, _: &Summary, spent: Work) -> Option<Request> {
+        let (answers, phase) = (self.answers.as_mut()?, self.phase?);
+        let (locations, interrupted) = (&mut self.early.lines.found, &*self.campaign.interrupted);
+        let findings = &mut Findings { summary: &self.heard, locations, interrupted };
+        let request = self.human.explaining(|| answers.request(&self.human, phase, &mut self.tracker, findings, spent));
+        self.expects(self.outlook);
+        request
+    }
+
+    fn expects(&mut self, outlook: Outlook) {
+        self.outlook = outlook;
+        let plan = &self.campaign.plan;
+        let work = self.answers.as_ref().map_or(0, |answers| answers.revisit.work_left(plan, &self.tracker));
+        // A unit of work takes about a nanosecond.
+        let fixes = Duration::from_nanos(work / plan.schedule.jobs.min(cores()) as u64);
+        let rounds = if self.has_only_gone_back() { Outlook::default() } else { outlook };
+        self.human.expect(Outlook { in_all: rounds.in_all + fixes, ..rounds });
+    }
+
+    fn working(&mut self, activities: &[Activity]) {
+        self.human.show_activities(activities);
     }
 
     fn put_off(&mut self, test: &Test) {
@@ -515,6 +551,6 @@ impl Listener for Reporter<'_> {
 
     fn tick(&mut self) {
         self.human.tick();
-        self.show_pending();
+        self.early.show_pending(&self.human);
     }
 }

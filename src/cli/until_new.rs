@@ -6,9 +6,6 @@ use crate::report::{Page, count, first_names, full_name, terminal_width, wrap};
 use crate::runner::internal::{Locations, Summary};
 use crate::workflow::campaign::plan::Plan;
 
-/// The rows for the new problem, so that it fits a small terminal.
-const ROWS: usize = 19;
-
 /// Maximum number of known problems that are named.
 const NAMED: usize = 3;
 
@@ -34,7 +31,7 @@ pub(super) fn has_found(tracker: &Tracker, plan: &Plan, summary: &Summary, lines
 pub(super) fn result(tracker: &Tracker, plan: &Plan, summary: &Summary) -> String {
     let (problems, runs) = (summary.problems(), count(summary.played(), "run"));
     let Some(place) = first_new(tracker, plan, &problems) else { return format!("\nNo new problem in {runs}.") };
-    let text = Page::new(terminal_width(), &plan.subject.listing()).problem(&problems, place, summary, ROWS);
+    let text = Page::new(terminal_width(), &plan.subject.listing()).problem(&problems, place, summary);
     format!("\nA new problem after {runs}:\n{text}{}", plan.output.replay.of_run(&problems[place].lead().result))
 }
 

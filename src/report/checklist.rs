@@ -1,13 +1,48 @@
 //! The lines with which `raftlab check` shows its results as they come.
 
+use std::collections::BTreeSet;
+
 use colored::Colorize as _;
 
+use super::headline::name_of_finding;
+use super::plain::{clipped, line};
 use super::units::count;
-use crate::runner::internal::{RunResult, Summary};
+use super::wrap::{terminal_width, wrap};
+use crate::fact::internal::Fact;
+use crate::runner::internal::{Diagnosis, RunResult, Summary};
 
-/// Returns the line about a run that `summary` already contains. Only the first run of a course's test has one, and the first
-/// failure of any test.
-pub(super) fn result_line(result: &RunResult, summary: &Summary) -> Option<String> {
+/// The column at which the name of a test begins.
+const INDENT: usize = 8;
+
+/// Maximum numbers of lines with evidence, and of characters in one. They can quote the solution.
+const EVIDENCE_LINES: usize = 3;
+const LONGEST_LINE: usize = 300;
+
+/// Says what was seen in a failed run, unless its failure is among the `named` ones. The cause needs a diagnosis, which can take long.
+pub(super) fn evidence_lines(result: &RunResult, named: &mut BTreeSet<String>) -> Vec<String> {
+    let Some(finding) = result.run.outcome.finding() else { return Vec::new() };
+    let terms = &result.wording.terms;
+    let name = name_of_finding(finding, &Diagnosis::UNKNOWN, terms);
+    if !named.insert(name.clone()) {
+        return Vec::new();
+    }
+    // Only the diagnosis knows which of a finding's own lines matters, so this names none.
+    let text_of = |fact: &Fact| match fact {
+        Fact::Panicked { message, .. } => Some(message.clone()),
+        _ if finding.place.is_some() || fact.is_note() => None,
+        _ => Some(fact.text(terms)),
+    };
+    let seen: Vec<String> = finding.evidence.iter().filter_map(text_of).filter(|text| *text != name).collect();
+    let row = |text: &str, indent: usize| {
+        wrap(&format!("{:indent$}{}", "", line(&clipped(text, LONGEST_LINE))), terminal_width(), INDENT + 4)
+    };
+    let details = seen.iter().flat_map(|text| text.lines()).take(EVIDENCE_LINES).map(|text| row(text, INDENT + 2));
+    std::iter::once(row(&name, INDENT)).chain(details).collect()
+}
+
+/// Returns the line about a run that `summary` already contains. Only the first run of a course's test has one, the first
+/// failure of any test, and each new kind of failure.
+pub(super) fn result_line(result: &RunResult, summary: &Summary, has_new_failure: bool) -> Option<String> {
     let RunResult { test, iteration, run, .. } = result;
     let sums = &summary.tests[summary.place_of(result)];
     let is_first_run = test.is_of_course() && *iteration == 1;
@@ -15,7 +50,7 @@ pub(super) fn result_line(result: &RunResult, summary: &Summary) -> Option<Strin
         Some(false) => sums.checks_failed() == 1,
         _ => !run.outcome.passed() && sums.failed() == 1,
     };
-    if !is_first_run && !is_first_failure {
+    if !is_first_run && !is_first_failure && !has_new_failure {
         return None;
     }
     let verdict = match run.checks_met {
@@ -36,7 +71,7 @@ pub(super) fn result_line(result: &RunResult, summary: &Summary) -> Option<Strin
         _ => line += &format!(" in run {iteration}"),
     }
     if run.checks_met == Some(true) && !run.outcome.passed() {
-        line += ", with an error";
+        line += if result.seed.is_of_slow_machine() { ", with an error on a slow machine" } else { ", with an error" };
     }
     Some(line + cache_mark(sums.cached == sums.played))
 }
@@ -46,10 +81,10 @@ pub(super) fn cache_mark(is_cached: bool) -> &'static str {
     if is_cached { " (cached)" } else { "" }
 }
 
-/// Returns the course's verdict if this run has completed the first pass.
-pub(super) fn first_pass_line(result: &RunResult, summary: &Summary) -> Option<String> {
+/// Returns the course's verdict, once each of its tests has had its first run.
+pub(super) fn verdict_line(summary: &Summary) -> Option<String> {
     let course: Vec<_> = summary.tests.iter().filter(|test| test.test.is_of_course()).collect();
-    if !result.test.is_of_course() || result.iteration != 1 || course.iter().any(|test| !test.has_first_run) {
+    if course.is_empty() || course.iter().any(|test| !test.has_first_run) {
         return None;
     }
     let passed = course.iter().filter(|test| test.checks_met == test.played).count();

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use colored::Colorize as _;
+use colored::{ColoredString, Colorize as _};
 
 use super::failure::some_of;
 use super::headline::full_name;
@@ -10,11 +10,14 @@ use super::plain::line;
 use super::problems::name_with_function;
 use super::units::count;
 use crate::fact::Terms;
-use crate::memory::{Change, Changed};
+use crate::memory::{Change, Changed, Repetition};
 use crate::verdict::Verdict;
 
 /// Maximum number of mistakes that a line names.
 const NAMED: usize = 6;
+
+/// The same for a line that stands for several answers of a check.
+const FOLDED: usize = 3;
 
 /// Says in brackets what an answer rests on, or why there is none.
 fn reason(change: Change, test: &str) -> String {
@@ -33,9 +36,7 @@ fn reason(change: Change, test: &str) -> String {
     format!(" ({text})")
 }
 
-/// Says what has become of an earlier problem, as soon as a check knows it.
-pub(crate) fn settled_line(changed: &Changed, terms: &Terms) -> Option<String> {
-    let change = changed.change?;
+fn label(change: Change) -> ColoredString {
     let label = match change {
         Change::Fixed { .. } => "Fixed:".green(),
         Change::Unconfirmed { .. } | Change::NotRepeated => "Not seen:".yellow(),
@@ -43,7 +44,56 @@ pub(crate) fn settled_line(changed: &Changed, terms: &Terms) -> Option<String> {
         Change::Unchanged | Change::StepRemains { .. } => "Still open:".yellow(),
         Change::StillThere | Change::Back | Change::New => "Still there:".red(),
     };
-    Some(format!("{} {}{}", label.bold(), full_name(&changed.name, terms), reason(change, &changed.test)))
+    label.bold()
+}
+
+/// Says what has become of an earlier problem, as soon as a check knows it.
+pub(crate) fn settled_line(changed: &Changed, terms: &Terms) -> Option<String> {
+    let change = changed.change?;
+    Some(format!("{} {}{}", label(change), full_name(&changed.name, terms), reason(change, &changed.test)))
+}
+
+/// The same for several problems. Those with the same answer share a line, which has no room for reasons.
+pub(crate) fn folded_lines(all: &[Changed], terms: &Terms) -> Vec<String> {
+    let mut groups: Vec<(ColoredString, Vec<&Changed>)> = Vec::new();
+    for changed in all {
+        let Some(own) = changed.change.map(label) else { continue };
+        match groups.iter_mut().find(|(label, _)| *label == own) {
+            Some((_, group)) => group.push(changed),
+            None => groups.push((own, vec![changed])),
+        }
+    }
+    let line = |(label, group): (ColoredString, Vec<&Changed>)| match group[..] {
+        [single] => settled_line(single, terms),
+        _ => Some(format!("{label} {}", names(&group, terms))),
+    };
+    groups.into_iter().filter_map(line).collect()
+}
+
+/// Says what has become of the reported run of a problem.
+pub(crate) fn repetition_line(changed: &Changed, repetition: Repetition, terms: &Terms) -> String {
+    let (label, reason) = match repetition {
+        Repetition::Passes => ("Passes now:".green(), "its reported run; more runs must confirm a fix"),
+        Repetition::FailsAlike => ("Fails again:".red(), "its reported run"),
+        Repetition::FailsOtherwise => {
+            ("Fails differently:".yellow(), "its reported run lacks it, but has another error")
+        }
+    };
+    format!("{} {} ({reason})", label.bold(), full_name(&changed.name, terms))
+}
+
+/// Names the problems whose reported runs lack them, as they did in an earlier check.
+pub(crate) fn still_passing_line(all: &[Changed], terms: &Terms) -> Option<String> {
+    let names = names(&Vec::from_iter(all), terms);
+    (!all.is_empty()).then(|| format!("{} {names}", "Not back:".green().bold()))
+}
+
+fn names(problems: &[&Changed], terms: &Terms) -> String {
+    let mut names: Vec<String> = problems.iter().take(FOLDED).map(|one| full_name(&one.name, terms)).collect();
+    if problems.len() > FOLDED {
+        names.push(format!("and {} more", problems.len() - FOLDED));
+    }
+    names.join("; ")
 }
 
 /// Lists the changes since the campaign in `folder`, if that still exists. Returns an empty text if there are none.

@@ -145,7 +145,7 @@ pub(crate) fn full_name(Name { finding, diagnosis, has_duty }: &Name, terms: &Te
     })
 }
 
-fn name_of_finding(finding: &Finding, diagnosis: &Diagnosis, terms: &Terms) -> String {
+pub(super) fn name_of_finding(finding: &Finding, diagnosis: &Diagnosis, terms: &Terms) -> String {
     if let Some(piece) = diagnosis.unwritten {
         return format!("missing code for {}", piece.name());
     }

@@ -1,26 +1,30 @@
 //! Shows a campaign to people on stderr: its progress, what to fix first, a table and a summary.
 #![expect(clippy::disallowed_types, reason = "progress is shown in real time, which no run sees")]
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::io::{self, Write};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use colored::Colorize as _;
 use comfy_table::{CellAlignment, Table, presets};
 use indicatif::{HumanBytes, ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
 
-use super::checklist::{first_pass_line, result_line};
+use super::checklist::{evidence_lines, result_line, verdict_line};
 use super::internal::{ReplayCommand, failure_block};
 use super::limits::{disabled_rules, limits};
 use super::pairs::{pairs_table, situations};
 use super::problems::{full_text, short_text, vet_text};
+use super::progress::CheckProgress;
 use super::replay::{program, quoted};
 use super::row::Row;
 use super::totals::{course_failures, note, rates, unfinished_runs, verdict, verdicts};
 use super::units::{count, seconds};
 use crate::oracle::RuleSet;
-use crate::runner::internal::{Diagnosis, Explanation, RunResult, Summary, Symptom, TestSummary, TraceFolder};
+use crate::runner::internal::{
+    Activity, Diagnosis, Explanation, Outlook, RunResult, Summary, Symptom, TestSummary, TraceFolder,
+};
 use crate::verdict::{Status, Verdict};
 
 /// Number of lines that the output of a campaign should have at most, and of those that are neither findings nor sums.
@@ -34,6 +38,9 @@ const FEW_ROWS: usize = 12;
 /// Time between two lines about the progress, if there is no progress bar.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
 
+/// Time between two drawings of a check's progress.
+const REDRAW_INTERVAL: Duration = Duration::from_millis(200);
+
 /// Shows a campaign.
 pub struct Human {
     progress: ProgressBar,
@@ -46,10 +53,12 @@ pub struct Human {
     failed: u64,
     /// The name of the implementation.
     tested: Option<String>,
-    /// Whether results appear as they come.
-    is_checklist: bool,
-    /// Whether the check is going back to earlier problems, and may end there.
-    pub(crate) is_going_back: bool,
+    /// None unless it shows `raftlab check`, whose results appear as they come.
+    check: Option<Mutex<CheckProgress>>,
+    /// Whether the course's verdict is shown as soon as it is known.
+    awaits_verdict: bool,
+    /// The failures whose evidence it has shown.
+    named_failures: BTreeSet<String>,
 }
 
 impl Human {
@@ -59,8 +68,8 @@ impl Human {
         // indicatif only draws a bar if stderr is a terminal.
         let target = if progress && !quiet { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
         let style = ProgressStyle::with_template(match runs {
-            Some(_) => "{elapsed_precise} {wide_bar} {human_pos}/{human_len} runs, {rate}, {eta} left{msg}",
-            None => "{elapsed_precise} {spinner} {human_pos} runs, {rate}{msg}",
+            Some(_) => "{elapsed_precise} {wide_bar} {human_pos}/{human_len} runs{rate}, {eta} left{msg}",
+            None => "{elapsed_precise} {spinner} {human_pos} runs{rate}{msg}",
         });
         let progress = ProgressBar::with_draw_target(runs, target);
         if let Ok(style) = style {
@@ -75,8 +84,9 @@ impl Human {
             last_progress: Mutex::new(None),
             failed: 0,
             tested: None,
-            is_checklist: false,
-            is_going_back: false,
+            check: None,
+            awaits_verdict: false,
+            named_failures: BTreeSet::new(),
         }
     }
 
@@ -98,9 +108,55 @@ impl Human {
         Human { tested: Some(name.to_owned()), ..self }
     }
 
-    /// Makes it the display of `raftlab check`.
-    pub(crate) fn with_checklist(self) -> Human {
-        Human { is_checklist: true, ..self }
+    /// Makes it the display of `raftlab check`, with the tests of a summary.
+    pub(crate) fn for_check(self, summary: &Summary) -> Human {
+        let style = ProgressStyle::with_template("{spinner} {elapsed:>3} {wide_msg}").expect("it is sound");
+        self.progress.set_style(style);
+        // This thread cannot draw while it explains a failure.
+        if !self.progress.is_hidden() {
+            self.progress.enable_steady_tick(REDRAW_INTERVAL);
+        }
+        Human { check: Some(Mutex::new(CheckProgress::new(summary))), ..self }
+    }
+
+    fn check(&self) -> Option<MutexGuard<'_, CheckProgress>> {
+        self.check.as_ref().map(|check| check.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    fn change_progress(&self, change: impl FnOnce(&mut CheckProgress)) {
+        let Some(mut check) = self.check() else { return };
+        change(&mut check);
+        if !self.progress.is_hidden() {
+            self.progress.set_message(check.line());
+        }
+    }
+
+    pub(crate) fn expect(&self, outlook: Outlook) {
+        self.change_progress(|progress| progress.outlook = outlook);
+    }
+
+    /// Returns how long the whole check will probably have taken.
+    pub(crate) fn expected_time(&self) -> Duration {
+        self.progress.elapsed() + self.check().map(|check| check.outlook.in_all).unwrap_or_default()
+    }
+
+    pub(crate) fn show_activities(&self, activities: &[Activity]) {
+        self.change_progress(|progress| progress.activities = activities.to_vec());
+    }
+
+    /// Shows that a check is explaining a failure, until this work is done.
+    pub(crate) fn explaining<T>(&self, work: impl FnOnce() -> T) -> T {
+        self.change_progress(|progress| progress.is_explaining = true);
+        let result = work();
+        self.change_progress(|progress| progress.is_explaining = false);
+        result
+    }
+
+    /// Prints the course's verdict as soon as it is known.
+    pub(crate) fn await_verdict(&mut self, summary: &Summary) {
+        let verdict = verdict_line(summary);
+        self.awaits_verdict = verdict.is_none();
+        verdict.inspect(|line| self.begin(line));
     }
 
     /// Returns the progress bar, so that other threads can print above it.
@@ -137,12 +193,19 @@ impl Human {
                 failure_block(result, &self.replay, &Diagnosis::UNKNOWN, &[])
             });
         }
-        if self.is_checklist {
-            let lines =
-                [result_line(result, summary), first_pass_line(result, summary).filter(|_| !self.is_going_back)];
-            lines.iter().flatten().for_each(|line| self.begin(line));
-        }
         self.log_progress();
+    }
+
+    /// Shows the verdict of a run of a check. `summary` has all runs with a verdict, including this one.
+    pub(crate) fn list_run(&mut self, result: &RunResult, summary: &Summary) {
+        self.change_progress(|progress| progress.count(summary));
+        let evidence = evidence_lines(result, &mut self.named_failures);
+        for line in result_line(result, summary, !evidence.is_empty()).into_iter().chain(evidence) {
+            self.begin(&line);
+        }
+        if self.awaits_verdict {
+            self.await_verdict(summary);
+        }
     }
 
     /// Only adds a run to the progress, which can span several campaigns.
@@ -156,7 +219,9 @@ impl Human {
 
     fn show_failed(&mut self, failed: u64) {
         self.failed = failed;
-        self.progress.set_message(format!(", {}", format!("{failed} with errors").red()));
+        if self.check.is_none() {
+            self.progress.set_message(format!(", {}", format!("{failed} with errors").red()));
+        }
     }
 
     fn log_progress(&self) {
@@ -167,7 +232,11 @@ impl Human {
         *last_progress = Some(Instant::now());
         let planned = self.progress.length().map(|runs| format!(" of {runs}")).unwrap_or_default();
         let (played, elapsed) = (self.progress.position(), self.progress.elapsed().as_secs());
-        self.line(&format!("after {elapsed} s: {played}{planned} runs, {} with errors", self.failed));
+        let state = match self.check() {
+            Some(check) => check.line(),
+            None => format!("{played}{planned} runs, {} with errors", self.failed),
+        };
+        self.line(&format!("after {elapsed} s: {state}"));
     }
 
     /// Shows each mistake once, in the order in which to fix them. Only a verbose display calls `explain`.
@@ -217,7 +286,7 @@ impl Human {
         let mut lines = vec![rows, String::new(), coloured_verdict(summary, time)];
         lines.extend(unfinished_runs(summary));
         // These count runs, so they would hide that a check has not reached all its tests.
-        if !self.is_checklist || summary.tests.iter().all(|test| test.played > 0) {
+        if self.check.is_none() || summary.tests.iter().all(|test| test.played > 0) {
             lines.extend(verdicts(summary));
         }
         lines.extend(course_failures(summary).iter().map(|line| line.red().to_string()));
@@ -261,10 +330,15 @@ fn pace(played: u64, before: u64, elapsed: Duration) -> String {
     }
 }
 
-/// Shows whole runs per second. Fractions would only flicker.
+/// Shows whole runs per second, because fractions would only flicker. Slow runs show their time instead.
 fn show_rate(state: &ProgressState, text: &mut dyn fmt::Write) {
+    let rate = state.per_sec();
     // Writing to a string cannot fail.
-    let _ = write!(text, "{:.0} runs/s", state.per_sec());
+    if rate >= 1.0 {
+        let _ = write!(text, ", {rate:.0} runs/s");
+    } else if rate > 0.0 {
+        let _ = write!(text, ", {:.0} s per run", 1.0 / rate);
+    }
 }
 
 fn passed_line(result: &RunResult) -> String {

@@ -11,8 +11,6 @@ pub(super) const LABEL_WIDTH: usize = 10;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Need {
     Always,
-    /// The last screen of a check shortens all else to keep it.
-    Evidence,
     First,
     Second,
     Third,
@@ -42,15 +40,14 @@ impl Lines {
         self.0.into_iter().map(|(_, line)| line + "\n").collect()
     }
 
-    /// Returns the number of rows that the lines with this need take, and the more important ones.
-    pub(super) fn rows_for(&self, need: Need) -> usize {
-        self.0.iter().filter(|(own, _)| *own <= need).map(|(_, line)| line.split('\n').count()).sum()
+    fn rows(&self) -> usize {
+        self.0.iter().map(|(_, line)| line.split('\n').count()).sum()
     }
 
     /// Returns the most important lines that fit into so many rows, and those that are always needed.
     pub(super) fn text_within(mut self, rows: usize) -> String {
         self.0.retain(|(need, _)| *need != Need::OnlyFull);
-        while self.rows_for(Need::OnlyFull) > rows
+        while self.rows() > rows
             && let Some((place, (need, _))) = self.0.iter().enumerate().max_by_key(|(_, (need, _))| *need)
             && *need != Need::Always
         {

@@ -5,7 +5,7 @@
 //! | file | content |
 //! |---|---|
 //! | `human` | a campaign on the terminal |
-//! | `checklist` | the results of `raftlab check`, as they come |
+//! | `checklist`, `progress` | the results of `raftlab check` as they come, and how far it is |
 //! | `answer` | its last screen |
 //! | `watch` | the screen of `raftlab watch` |
 //! | `formats`, `html` | a campaign as JSON lines, JUnit, Markdown, annotations for GitHub, and HTML |
@@ -61,6 +61,7 @@ mod pairs;
 mod plain;
 mod prints;
 mod problems;
+mod progress;
 mod question;
 mod replay;
 mod row;
@@ -87,7 +88,7 @@ pub(crate) use diagram::drawing::drawing_of;
 pub use diagram::{Diagram, Recording};
 pub(crate) use experiment::{experiment_line, experiment_text};
 pub(crate) use fields::Fields;
-pub(crate) use fixes::{fixes_text, settled_line};
+pub(crate) use fixes::{fixes_text, folded_lines, repetition_line, settled_line, still_passing_line};
 pub use formats::json::Json;
 #[cfg(feature = "grade")]
 pub use grades::ClassroomContext;

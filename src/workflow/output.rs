@@ -88,8 +88,13 @@ pub(crate) fn to_stdout(written: io::Result<()>) -> Result<Exit, Failed> {
 #[cfg(feature = "go")]
 pub(crate) fn setting_up_go() -> indicatif::ProgressBar {
     say("building the race detector and library for this version of Go; this happens once, and takes about a minute");
-    let style = indicatif::ProgressStyle::with_template("{spinner} {elapsed}").expect("it is sound");
-    let progress = indicatif::ProgressBar::new_spinner().with_style(style);
+    spinner("")
+}
+
+/// Shows on a terminal how long some work has taken, until the result is finished or dropped.
+pub(crate) fn spinner(work: &'static str) -> indicatif::ProgressBar {
+    let style = indicatif::ProgressStyle::with_template("{spinner} {elapsed} {msg}").expect("it is sound");
+    let progress = indicatif::ProgressBar::new_spinner().with_style(style).with_message(work);
     progress.enable_steady_tick(std::time::Duration::from_millis(200));
     progress
 }

@@ -19,7 +19,7 @@ fn runs(ended: &Ended) -> Vec<String> {
 }
 
 #[test]
-fn check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_first() {
+fn check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_after_the_verdict() {
     let solution = with_interval(Solution::new(), 100, 40);
     let first = solution.run(&CHECK);
     first.says(1, &["too many heartbeats"]);
@@ -50,7 +50,8 @@ fn check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_first() {
     let fixed = solution.run(&[&CHECK[..], &["-j", "1"]].concat());
     fixed.says(0, &["Fixed since the last check: too many heartbeats", "No errors"]);
     let position = |text: &str| fixed.stderr.find(text).unwrap_or_else(|| panic!("no `{text}` in {}", fixed.stderr));
-    assert!(position("Fixed: too many heartbeats, in beat (not in 30 new runs)") < position("course tests passed"));
+    assert!(position("Fixed: too many heartbeats, in beat (not in 30 new runs)") > position("course tests passed"));
+    assert!(position("Passes now: too many heartbeats, in beat") < position("passed  TestBasicAgree3B"));
     solution.run(&["check", "--confirm", "3A"]).says(2, &["no earlier problem"]);
 }
 

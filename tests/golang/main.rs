@@ -4,6 +4,7 @@
 mod adapters;
 mod against;
 mod alarms;
+mod answers;
 mod cached;
 #[path = "../common/mod.rs"]
 mod common;

@@ -66,6 +66,8 @@ pub(super) enum Command {
     Watch(Box<WatchArgs>),
     /// Show how raftlab builds and reads a Go solution, and why it cannot read something.
     Doctor(DoctorArgs),
+    /// List the open problems, with the numbers that `replay` takes. This runs nothing.
+    Problems(ProblemsArgs),
     /// Repeat one run and print its trace.
     Replay(Box<ReplayArgs>),
     /// Find the smallest scenario that fails like a run, and write it as a test.

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use crate::lab::Year;
-use crate::workflow::options::{LabArgs, MessageFormat, parse_jobs, parse_positive, parse_year};
+use crate::workflow::options::{LabArgs, MessageFormat, SubjectArgs, parse_jobs, parse_positive, parse_year};
 
 #[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub(in crate::cli) enum Language {
@@ -41,6 +41,12 @@ pub(in crate::cli) struct DoctorArgs {
     /// Compile the solution with this version of Go, which Go downloads if necessary.
     #[arg(long, value_name = "VERSION")]
     pub(in crate::cli) go_version: Option<String>,
+}
+
+#[derive(clap::Args)]
+pub(in crate::cli) struct ProblemsArgs {
+    #[command(flatten)]
+    pub(in crate::cli) subject: SubjectArgs,
 }
 
 #[derive(clap::Args)]

@@ -57,7 +57,8 @@ pub(super) struct Native {
     /// What Cranelift has yet to compile.
     postponed: Mutex<Option<Source>>,
     instructions: AtomicU64,
-    /// Whether Cranelift is compiling for planned runs.
+    /// Whether the planned runs pay for Cranelift, and whether it is compiling for them.
+    is_planned: AtomicBool,
     is_awaited: AtomicBool,
 }
 
@@ -82,7 +83,13 @@ impl Native {
             other => wasmtime::bail!("{VARIABLE} is `{other}`; use `winch` or `cranelift`, or remove it"),
         };
         let (code, postponed) = (Mutex::new(code), Mutex::new(postponed));
-        Ok(Arc::new(Native { code, postponed, instructions: 0.into(), is_awaited: false.into() }))
+        Ok(Arc::new(Native {
+            code,
+            postponed,
+            instructions: 0.into(),
+            is_planned: false.into(),
+            is_awaited: false.into(),
+        }))
     }
 
     /// Returns the code for a new instance.
@@ -97,21 +104,25 @@ impl Native {
         }
     }
 
-    /// Starts Cranelift if runs of so many nanoseconds pay for it. Otherwise, it only starts if they take much longer.
-    pub(super) fn expect(self: &Arc<Native>, time: u64) {
+    /// Plans Cranelift if runs of so many nanoseconds pay for it. Otherwise, it only starts if they take much longer.
+    pub(super) fn expect(&self, time: u64) {
         self.instructions.store(0, Ordering::Relaxed);
-        if time >= WORTH_PLANNING {
-            self.optimise(true);
-        }
+        self.is_planned.store(time >= WORTH_PLANNING, Ordering::Relaxed);
     }
 
-    pub(super) fn is_awaited(&self) -> bool {
+    /// Starts Cranelift if it is planned. Call it when a run is due. Returns whether that run should wait for the compiler.
+    pub(super) fn optimise_if_planned(self: &Arc<Native>) -> bool {
+        if self.is_planned.load(Ordering::Relaxed) {
+            self.optimise(true);
+        }
         self.is_awaited.load(Ordering::Relaxed)
     }
 
     /// If any of this fails, the runs only stay slower.
     fn optimise(self: &Arc<Native>, is_awaited: bool) {
-        let Some(source) = self.postponed.lock().unwrap_or_else(PoisonError::into_inner).take() else { return };
+        // Other workers ask at the same time, so this stays locked until they can see that they have to wait.
+        let mut postponed = self.postponed.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some(source) = postponed.take() else { return };
         self.is_awaited.store(is_awaited, Ordering::Relaxed);
         let compiling = Compiling(self.clone());
         let _ = std::thread::Builder::new().spawn(move || {

@@ -96,9 +96,16 @@ impl Programs {
         self.loaded().get(&lab).inspect(|program| program.native.expect(time));
     }
 
-    /// Returns whether that has started a compiler, which has not finished.
-    pub(crate) fn is_optimising(&self, lab: LabKind) -> bool {
-        self.loaded().get(&lab).is_some_and(|program| program.native.is_awaited())
+    /// Begins to compile faster code for a lab, if that pays. Returns whether the compiler is still at work.
+    pub(crate) fn optimise(&self, lab: LabKind) -> bool {
+        self.loaded().get(&lab).is_some_and(|program| program.native.optimise_if_planned())
+    }
+
+    /// Returns the line of a loop whose short sleeps have made the runs so far slow.
+    pub(crate) fn costly_poll(&self) -> Option<String> {
+        let of_program =
+            |program: &Arc<Program>| program.polls.lock().unwrap_or_else(PoisonError::into_inner).costly_place();
+        self.loaded().values().find_map(of_program)
     }
 
     /// Returns which field raftlab takes for each variable of the paper.

@@ -1,4 +1,4 @@
-//! The last screen of `raftlab check` and of a gate, which says what to do next. It fits a terminal of 80 by 24.
+//! The last screen of `raftlab check` and of a gate, which says what to do next.
 //!
 //! | File | Contents |
 //! |---|---|

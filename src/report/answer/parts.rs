@@ -43,26 +43,18 @@ enum State {
 }
 
 /// Returns the name under which the student knows a test.
-pub(super) fn name_of(test: &TestInfo) -> String {
+pub(in crate::report) fn name_of(test: &TestInfo) -> String {
     if test.is_of_course() { test.course_name.clone() } else { test.path() }
 }
 
 impl Outline {
-    /// With `is_short`, neighbours in the same state share a row even among few parts.
-    pub(super) fn rows(
-        &self,
-        summary: &Summary,
-        problems: &[Problem<'_>],
-        width: usize,
-        is_short: bool,
-    ) -> Vec<String> {
+    pub(super) fn rows(&self, summary: &Summary, problems: &[Problem<'_>], width: usize) -> Vec<String> {
         let parts: BTreeSet<&String> =
             summary.tests.iter().map(|test| &test.test.part).chain(self.not_started.keys()).collect();
         let mut groups: Vec<(Vec<&String>, State)> = Vec::new();
         for part in &parts {
             let state = self.state(part, summary, problems);
-            let may_share = parts.len() > FEW_ROWS || is_short && !part.ends_with('X');
-            let last = if may_share { groups.last_mut() } else { None };
+            let last = if parts.len() > FEW_ROWS { groups.last_mut() } else { None };
             match (last, state) {
                 (Some((names, State::WithErrors(sum, were_cached))), State::WithErrors(tests, is_cached))
                 | (Some((names, State::Passed(sum, were_cached))), State::Passed(tests, is_cached)) => {

@@ -1,4 +1,4 @@
-//! Shows one problem as a compiler does: a sentence, the line, the first evidence, and as much more as there is room for.
+//! Shows one problem as a compiler does: a sentence, the line, and the evidence. Nothing is cut to save room.
 
 use colored::Colorize as _;
 
@@ -20,8 +20,8 @@ use crate::sources::Listing;
 /// Maximum number of characters in a headline, which can quote the solution.
 const LONGEST_HEADLINE: usize = 300;
 
-/// The needs of the first lines of `why`, and of `seen`.
-const EVIDENCE: [Need; 4] = [Need::Always, Need::Evidence, Need::Evidence, Need::Evidence];
+/// Maximum number of locations after the first.
+const OTHER_LOCATIONS: usize = 3;
 
 /// Where a problem is shown.
 pub(crate) struct Page {
@@ -38,20 +38,11 @@ impl Page {
     pub(crate) fn first_problem(&self, summary: &Summary, replay: &ReplayCommand) -> String {
         let problems = summary.problems();
         let Some(first) = problems.first() else { return String::new() };
-        self.problem(&problems, 0, summary, MOST_LINES) + &replay.of_run(&first.lead().result) + "\n"
+        self.problem(&problems, 0, summary) + &replay.of_run(&first.lead().result) + "\n"
     }
 
-    /// Describes the problem at `place` in about so many rows.
-    pub(crate) fn problem(&self, problems: &[Problem<'_>], place: usize, summary: &Summary, rows: usize) -> String {
-        self.lines(problems, place, summary).text_within(rows.saturating_add(problems[place].diagnosis().story.len()))
-    }
-
-    /// Returns the rows that the first problem needs with its evidence.
-    pub(super) fn rows_for_evidence(&self, problems: &[Problem<'_>], summary: &Summary) -> usize {
-        self.lines(problems, 0, summary).rows_for(Need::Evidence)
-    }
-
-    fn lines(&self, problems: &[Problem<'_>], place: usize, summary: &Summary) -> Lines {
+    /// Describes the problem at `place`.
+    pub(crate) fn problem(&self, problems: &[Problem<'_>], place: usize, summary: &Summary) -> String {
         let (problem, description) = (&problems[place], describe(problems, place, summary));
         let kind = if problem.is_unwritten() {
             "not written yet:".yellow()
@@ -75,7 +66,7 @@ impl Page {
             lines.add_wrapped(evidence(&description, &locations), self.width, LABEL_WIDTH);
             lines.add_wrapped(meaning(problem, summary), self.width, 2);
         }
-        lines
+        lines.text_within(usize::MAX)
     }
 
     fn seen_from_here(&self, location: &Location) -> Location {
@@ -90,22 +81,15 @@ impl Page {
 fn evidence(description: &Description<'_>, locations: &[Location]) -> Lines {
     let mut lines = Lines::default();
     for (place, detail) in description.diagnosis.details().enumerate() {
-        let need = EVIDENCE.get(place).copied().unwrap_or(Need::First);
-        lines.labelled(need, if place == 0 { "why" } else { "" }, Some(detail.trim_start().to_owned()));
+        lines.labelled(Need::Always, if place == 0 { "why" } else { "" }, Some(detail.trim_start().to_owned()));
     }
-    for (other, need) in locations.iter().skip(1).zip([Need::First, Need::Second, Need::Third]) {
-        lines.add(need, &other_location(other, &locations[0]));
+    for other in locations.iter().skip(1).take(OTHER_LOCATIONS) {
+        lines.add(Need::Always, &other_location(other, &locations[0]));
     }
-    description.add_evidence(&mut lines, Detail::Lines(MOST_LINES), EVIDENCE);
+    description.add_evidence(&mut lines, Detail::Lines(MOST_LINES), [Need::Always; 4]);
     lines.labelled(Need::Always, "note", description.unknown_cause());
     lines.labelled(Need::Always, "note", description.not_demanded_yet());
-    // Without a wrong line, only the hint says what to change.
-    let has_wrong_line = description.diagnosis.step.is_some() || description.finding.place.is_some();
-    lines.labelled(
-        if has_wrong_line { Need::Second } else { Need::Always },
-        "hint",
-        description.hint(Detail::Lines(MOST_LINES)),
-    );
+    lines.labelled(Need::Always, "hint", description.hint(Detail::Lines(MOST_LINES)));
     lines
 }
 
@@ -142,14 +126,14 @@ fn meaning(problem: &Problem<'_>, summary: &Summary) -> Lines {
     lines.add(Need::Always, &(effect + "."));
     if let Some(rule) = rule_named(&finding.rule) {
         lines.add(Need::Always, &format!("Rule: {} ({})", rule.name, result.wording.cite(rule.source)));
-        lines.add(Need::Second, &format!("  {}", rule.says));
+        lines.add(Need::Always, &format!("  {}", rule.says));
     }
     if let Some(server) = finding.servers.first().filter(|_| finding.place.is_none()) {
         let legend = format!(
             "{server}.1 is server {} until it restarts, and {server}.2 after that. Times are in seconds.",
             server.number()
         );
-        lines.add(Need::Third, &legend.dimmed().to_string());
+        lines.add(Need::Always, &legend.dimmed().to_string());
     }
     lines
 }

@@ -29,14 +29,12 @@ const VERDICT_ROWS: usize = 2;
 /// Maximum number of problems that a line names.
 const NAMED: usize = 3;
 
-/// What is shortened so that the first problem keeps its evidence. Each includes those before it.
+/// What is shortened so that the beginning of the first problem stays on the screen. Each includes those before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Shortened {
     Nothing,
     Commands,
     Lists,
-    Table,
-    EmptyRows,
 }
 
 /// What the last screen says.
@@ -61,42 +59,40 @@ pub(crate) struct Answer<'a> {
 }
 
 impl Answer<'_> {
+    /// The first problem is never cut. In a small terminal, what comes before it scrolls away.
     pub(crate) fn text(&self) -> String {
-        let all = [Shortened::Nothing, Shortened::Commands, Shortened::Lists, Shortened::Table, Shortened::EmptyRows];
-        all.into_iter().find_map(|shortened| self.layout(shortened)).expect("the shortest layout is always taken")
+        let problems = &self.verdict.problems;
+        let first =
+            if self.shows_first_problem() { self.page.problem(problems, 0, self.summary) } else { String::new() };
+        let from_first = |shortened| joined([first.trim_end().to_owned(), self.end(shortened)]);
+        let rows = if self.gate.is_some() { ROWS - VERDICT_ROWS } else { ROWS };
+        let rest = [Shortened::Nothing, Shortened::Commands]
+            .into_iter()
+            .map(from_first)
+            .find(|text| text.lines().count() <= rows);
+        joined([self.top(), rest.unwrap_or_else(|| from_first(Shortened::Lists))])
     }
 
-    /// Returns none if the evidence needs a shorter layout, and there is one.
-    fn layout(&self, shortened: Shortened) -> Option<String> {
-        let problems = &self.verdict.problems;
-        let rows = if self.gate.is_some() { ROWS - VERDICT_ROWS } else { ROWS };
+    /// Returns what comes before the first problem.
+    fn top(&self) -> String {
         let mut top = match (self.gate, self.early_end) {
-            (Some(gate), _) => {
-                let reasons = if shortened >= Shortened::Table { 1 } else { NAMED };
-                gate.rows(self.verdict, reasons).iter().map(|row| wrap(row, self.page.width, 4)).collect()
-            }
+            (Some(gate), _) => gate.rows(self.verdict, NAMED).iter().map(|row| wrap(row, self.page.width, 4)).collect(),
             (None, Some(reason)) => vec![wrap(reason, self.page.width, 2)],
-            (None, None) => self.outline.rows(self.summary, problems, self.page.width, shortened >= Shortened::Table),
+            (None, None) => self.outline.rows(self.summary, &self.verdict.problems, self.page.width),
         };
         if self.is_interrupted {
             top.insert(0, "Interrupted. These are the results so far:".yellow().to_string());
             top.extend(unfinished_runs(self.summary).iter().map(|line| wrap(line, self.page.width, 2)));
         }
+        top.join("\n")
+    }
+
+    /// Returns what comes after it.
+    fn end(&self, shortened: Shortened) -> String {
+        let problems = &self.verdict.problems;
         let named = if shortened >= Shortened::Lists { 1 } else { NAMED };
         let notes = self.notes(problems, named).iter().map(|note| wrap(note, self.page.width, 2)).collect();
-        let mut blocks: Vec<String> =
-            [top, notes, self.commands(problems, shortened)].map(|rows| rows.join("\n")).into();
-        blocks.retain(|block| !block.is_empty());
-        let has_gaps = shortened < Shortened::EmptyRows;
-        if self.shows_first_problem() {
-            let taken: usize = blocks.iter().map(|block| block.lines().count() + usize::from(has_gaps)).sum();
-            if has_gaps && taken + self.page.rows_for_evidence(problems, self.summary) > rows {
-                return None;
-            }
-            let first = self.page.problem(problems, 0, self.summary, rows.saturating_sub(taken));
-            blocks.insert(1, first.trim_end().to_owned());
-        }
-        Some(blocks.join(if has_gaps { "\n\n" } else { "\n" }))
+        joined([notes, self.commands(problems, shortened)].map(|rows: Vec<String>| rows.join("\n")))
     }
 
     fn shows_first_problem(&self) -> bool {
@@ -138,7 +134,7 @@ impl Answer<'_> {
             notes.push(format!("{}: {}", count(others.len() as u64, kind), first_names(names, named)));
         }
         let mut changes: Vec<&Changed> = self.verdict.all_changes().collect();
-        changes.order_by_key(|one| !one.is_edited);
+        changes.order_by_key(|one| (one.has_passed_before, !one.is_edited));
         notes.extend(changes_since_last_check(&changes, terms, named));
         // Rules cannot watch what is not written.
         if !problems.iter().any(Problem::is_unwritten) {
@@ -198,7 +194,7 @@ impl Answer<'_> {
         let asked = question.map(|question| (format!("{replay} {}", question.options), question.effect.to_owned()));
         if shortened >= Shortened::Commands && first.is_some() {
             let (command, effect) = asked.unwrap_or((replay, "print this run".to_owned()));
-            let next = if problems.len() > 1 { " and `replay 2`" } else { "" };
+            let next = if self.has_other_problems() { " and `problems`" } else { "" };
             return vec![(command, format!("{effect}; see also `view`{next}"))];
         }
         let mut commands = Vec::new();
@@ -206,11 +202,17 @@ impl Answer<'_> {
             commands.push((replay, format!("print this run of {}", first.lead().result.test.path())));
             commands.push((command("view", options), "draw it".to_owned()));
         }
-        if problems.len() > 1 {
-            commands.push((command("replay 2", options), "show the next problem".to_owned()));
+        if self.has_other_problems() {
+            commands.push((command("problems", options), "list all open problems".to_owned()));
         }
         commands.extend(asked);
         commands
+    }
+
+    /// Returns whether any problem is open, apart from the first one of this campaign.
+    fn has_other_problems(&self) -> bool {
+        let is_open = |one: &Changed| !matches!(one.change, Some(Change::Fixed { .. } | Change::TestChanged));
+        self.verdict.problems.len() > 1 || self.verdict.changes.earlier.iter().any(is_open)
     }
 
     /// Returns the rows with the next commands. They are never broken.
@@ -243,6 +245,11 @@ impl Answer<'_> {
     }
 }
 
+/// Puts an empty row between two blocks, unless one is empty.
+fn joined(blocks: [String; 2]) -> String {
+    Vec::from_iter(blocks.into_iter().filter(|block| !block.is_empty())).join("\n\n")
+}
+
 fn command(name: &str, arguments: &[String]) -> String {
     let arguments: String = arguments.iter().map(|argument| format!(" {}", quoted(argument))).collect();
     format!("{} {name}{arguments}", program())
@@ -253,7 +260,7 @@ fn changes_since_last_check(changes: &[&Changed], terms: &Terms, named: usize) -
     let line = |title: &str, is_meant: fn(Change) -> bool| {
         let meant = changes.iter().filter(|one| one.change.is_some_and(is_meant));
         // The student is waiting for the answers about what was just edited.
-        let named = meant.clone().filter(|one| one.is_edited).count().clamp(named, NAMED);
+        let named = meant.clone().filter(|one| one.is_edited && !one.has_passed_before).count().clamp(named, NAMED);
         let names = first_names(meant.map(|one| full_name(&one.name, terms)).collect(), named);
         (!names.is_empty()).then(|| format!("{title} {names}"))
     };
@@ -295,7 +302,13 @@ mod tests {
         let name = crate::memory::Name::new(Finding::new("heartbeat rate", vec![]), Diagnosis::UNKNOWN);
         let lines = |change| {
             changes_since_last_check(
-                &[&Changed { name: name.clone(), change: Some(change), is_edited: false, test: String::new() }],
+                &[&Changed {
+                    name: name.clone(),
+                    change: Some(change),
+                    is_edited: false,
+                    has_passed_before: false,
+                    test: String::new(),
+                }],
                 &Terms::Rust,
                 NAMED,
             )

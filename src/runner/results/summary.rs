@@ -287,7 +287,9 @@ impl Summary {
         match (self.ending, self.planned()) {
             _ if self.has_interrupted_runs => true,
             (Some(Ending::TimeBudget), _) => false,
-            (ending, None) => ending == Some(Ending::Interrupted),
+            // A check can lack no more than its runs on the slow machine.
+            (Some(Ending::Interrupted), _) => true,
+            (_, None) => false,
             (_, Some(planned)) => self.played() < planned,
         }
     }

@@ -158,7 +158,7 @@ impl Symptoms {
     }
 
     /// Returns the symptom to which a finding of a run belongs.
-    pub(in crate::runner) fn of(&self, finding: &Finding, result: &RunResult) -> Option<&Symptom> {
+    pub(crate) fn of(&self, finding: &Finding, result: &RunResult) -> Option<&Symptom> {
         self.0.get(&Kind::of(finding, result))
     }
 
@@ -168,6 +168,15 @@ impl Symptoms {
             symptom.regression = Some(place);
             symptom.result = result.clone();
             symptom.finding = finding.clone();
+        }
+    }
+
+    /// Takes the earliest runs from the same symptoms in another order of their runs.
+    pub(crate) fn take_earliest_of(&mut self, other: &Symptoms) {
+        for (kind, symptom) in &mut self.0 {
+            if let Some(earliest) = other.0.get(kind).and_then(|same| same.earliest.as_ref()) {
+                symptom.earliest = Some(earliest.clone());
+            }
         }
     }
 

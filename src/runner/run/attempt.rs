@@ -72,23 +72,11 @@ impl PreparedRun<'_> {
         Played { run, cpu, trace, error }
     }
 
-    /// Goes on with the slow machine, if that is due after the `normal` run. Returns the iteration's result, with its seed.
-    pub(in crate::runner) fn play_slow(&self, normal: Played, recording: Recording) -> (Seed, Played) {
-        let Some(seed) = normal.run.slow_seed(self.test, self.seed) else { return (self.seed, normal) };
+    /// Plays the run on the slow machine that has this seed. If it becomes the iteration's result, it needs a trace, whatever its
+    /// outcome. Recording one costs far less than another play.
+    pub(in crate::runner) fn play_slow(&self, seed: Seed, recording: Recording) -> Played {
         let prepared = PreparedRun { seed, pulse: self.pulse.clone(), ..*self };
-        let slow = prepared.play(Recording::Nothing, false);
-        let cpu = normal.cpu + slow.cpu;
-        // Half a run must not replace a whole one.
-        if self.pulse.is_cancelled() {
-            return (self.seed, Played { cpu, ..normal });
-        }
-        let Some(run) = normal.run.replaced_by(slow.run, &self.test.info) else {
-            return (self.seed, Played { cpu, ..normal });
-        };
-        if recording == Recording::Nothing {
-            return (seed, Played { run, cpu, trace: None, error: None });
-        }
-        (seed, Played { run, cpu, ..prepared.play(Recording::All, false) })
+        prepared.play(if recording == Recording::Nothing { recording } else { Recording::All }, false)
     }
 
     fn play_unrecorded(&self) -> Run {

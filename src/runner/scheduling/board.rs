@@ -2,6 +2,7 @@
 
 use std::sync::{Mutex, PoisonError};
 
+use super::listener::Activity;
 use super::schedule::Next;
 use super::watch::Watch;
 use crate::base::Instant;
@@ -23,6 +24,8 @@ struct Slot {
 enum State {
     #[default]
     Idle,
+    /// The item waits for a compiler.
+    Compiling(Next),
     Playing(Next, Watch),
     /// The run was aborted and reported as stuck.
     Stuck,
@@ -42,6 +45,20 @@ impl Board {
     /// Notes that a worker starts an item.
     pub(in crate::runner) fn begin(&self, worker: usize, next: Next) {
         self.set(worker, State::Playing(next, Watch::new(self.pulse(worker))));
+    }
+
+    /// Notes that the item of a worker waits for a compiler, which can take any time.
+    pub(super) fn compile(&self, worker: usize, next: Next) {
+        self.set(worker, State::Compiling(next));
+    }
+
+    pub(super) fn activities(&self) -> Vec<Activity> {
+        let activity = |place: &Slot| match *place.lock() {
+            State::Compiling(next) => Some(Activity::Compiling(next.list)),
+            State::Playing(next, _) => Some(Activity::Running(next.list)),
+            State::Idle | State::Stuck | State::Gone => None,
+        };
+        self.places.iter().filter_map(activity).collect()
     }
 
     /// Notes that a worker has finished its run. Returns false if the run was aborted before. Its result must then

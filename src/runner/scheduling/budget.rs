@@ -65,8 +65,6 @@ pub(super) struct Round {
     /// Each is the index of a test, and an iteration.
     pub(super) runs: BTreeSet<(usize, u64)>,
     pub(super) allowances: Allowances,
-    /// Whether the first runs of the tests that give the course's verdict are over.
-    pub(super) spends_shares: bool,
 }
 
 /// Returns the work of a run of the reference in Go.
@@ -179,9 +177,51 @@ impl Budget {
         if account.skip.is_some() || account.failures.values().any(|alike| *alike >= ENOUGH_FAILURES) {
             return 0;
         }
-        let each = account.spent.checked_div(finished).unwrap_or(usual_work(&account.test)).max(1);
+        let each = account.spent.checked_div(finished).unwrap_or_else(|| self.work_of_first_run(test)).max(1);
         let runs = (self.share_of(test) / each).clamp(1, account.limit.max(1));
         runs.saturating_sub(finished).saturating_mul(each)
+    }
+
+    /// Estimates the work of a test's first run from the other tests of its lab. Returns 0 if that run is not to come.
+    pub(super) fn work_of_first_run(&self, test: usize) -> Work {
+        let account = &self.accounts[test];
+        if account.finished > 0 || account.skip.is_some() {
+            return 0;
+        }
+        let is_alike = |other: &&Account| other.test.lab() == account.test.lab() && other.spent != Work::MAX;
+        let own = usual_work(&account.test) as f64;
+        // A few short runs say little about a long one, so this test counts as if it had been usual once.
+        let (mut spent, mut usual) = (own, own);
+        for other in self.accounts.iter().filter(is_alike) {
+            spent += other.spent as f64;
+            usual += other.finished as f64 * usual_work(&other.test) as f64;
+        }
+        (own * spent / usual) as Work
+    }
+
+    /// Estimates the work until each of the course's tests has had a run. Returns none if they have.
+    pub(super) fn work_until_verdict(&self) -> Option<Work> {
+        let mut work: Work = 0;
+        let mut is_pending = false;
+        for (test, account) in self.accounts.iter().enumerate() {
+            let first_run = self.work_of_first_run(test);
+            is_pending |= account.test.info.is_of_course() && first_run > 0;
+            // The X tests of a service come between its other tests.
+            if account.test.info.is_of_course() || account.test.lab() != LabKind::Raft {
+                work = work.saturating_add(first_run);
+            }
+        }
+        is_pending.then_some(work)
+    }
+
+    /// Returns whether the short tests of a service have shown that it works. Without short tests, any other one does.
+    pub(super) fn has_passed_short_tests(&self, lab: LabKind) -> bool {
+        let own = || self.accounts.iter().filter(|account| account.test.lab() == lab);
+        // The tests of a service without Raft come between those of Raft, which should not wait for its compiler.
+        let most_events = if lab.has_raft() { SHORT_TEST } else { u64::MAX };
+        let is_short = |account: &&Account| comes_first(&account.test) && account.test.prospect().events <= most_events;
+        let has_any_pass = own().any(|account| account.has_worked);
+        lab != LabKind::Raft && has_any_pass && own().filter(is_short).all(|account| account.has_worked)
     }
 
     pub(super) fn skipped(&self) -> BTreeMap<usize, Skip> {
@@ -190,30 +230,29 @@ impl Budget {
 
     /// Returns the next round, or none if all shares are used up. Call it when all runs of the last round are counted.
     pub(super) fn next_round(&mut self) -> Option<Round> {
+        self.round_for_verdict()
+            .or_else(|| self.plan(|budget, test| budget.accounts[test].more(budget.share_of(test))))
+            .or_else(|| self.resume(|_| true))
+    }
+
+    /// The same, but returns none once each test has had its first run, and it is known which ones always fail.
+    pub(super) fn round_for_verdict(&mut self) -> Option<Round> {
         for test in 0..self.accounts.len() {
             self.accounts[test].skip = self.accounts[test].skip.or_else(|| self.obstacle(test));
         }
-        let for_verdict = self
-            .plan(|budget, test| if budget.waits_for_x_tests(test) { 0 } else { budget.runs_for_verdict(test) })
+        let lacks_run = |account: &Account| account.runs == 0 && account.skip.is_none();
+        self.plan(|budget, test| if budget.waits_for_x_tests(test) { 0 } else { budget.runs_for_verdict(test) })
             .or_else(|| {
                 self.plan(|budget, test| budget.runs_for_verdict(test) + u64::from(budget.is_early_x_test(test)))
-            });
-        // Other tests wait for such a verdict.
-        let for_verdict =
-            for_verdict.or_else(|| self.resume(|account| comes_first(&account.test) && !account.has_worked));
-        if for_verdict.is_some() {
-            return for_verdict;
-        }
-        let round = self
-            .plan(|budget, test| u64::from(budget.accounts[test].runs == 0 && budget.accounts[test].skip.is_none()))
-            .or_else(|| self.plan(|budget, test| budget.accounts[test].more(budget.share_of(test))))
-            .or_else(|| self.resume(|_| true))?;
-        Some(Round { spends_shares: true, ..round })
+            })
+            // Other tests wait for such a verdict.
+            .or_else(|| self.resume(|account| comes_first(&account.test) && !account.has_worked))
+            .or_else(|| self.plan(|budget, test| u64::from(lacks_run(&budget.accounts[test]))))
     }
 
     /// Plans as many further runs of each test as `more` says. Returns none if there are none.
     fn plan(&mut self, more: impl Fn(&Budget, usize) -> u64) -> Option<Round> {
-        let mut round = Round { runs: BTreeSet::new(), allowances: Allowances::new(), spends_shares: false };
+        let mut round = Round { runs: BTreeSet::new(), allowances: Allowances::new() };
         for (test, account) in self.accounts.iter().enumerate().filter(|(_, account)| account.put_off.is_empty()) {
             round.runs.extend((1..=more(self, test)).map(|number| (test, account.runs + number)));
             // A single test has nothing to wait for.
@@ -239,7 +278,7 @@ impl Budget {
         for (test, account) in self.accounts.iter_mut().enumerate().filter(|(_, account)| chosen(account)) {
             runs.extend(std::mem::take(&mut account.put_off).into_iter().map(|iteration| (test, iteration)));
         }
-        (!runs.is_empty()).then_some(Round { runs, allowances: Allowances::new(), spends_shares: false })
+        (!runs.is_empty()).then_some(Round { runs, allowances: Allowances::new() })
     }
 
     /// Returns why the foundations of a test make its runs pointless.
@@ -455,6 +494,22 @@ mod tests {
             budget.next_round().expect("the X test follows").allowances[&1] - LEAST_ALLOWANCE
         };
         assert_eq!(allowance(10), 10 * allowance(1));
+    }
+
+    #[test]
+    fn verdict_has_one_run_of_each_test_and_knows_the_work_until_then() {
+        let mut budget = budget(&["kv-one-key", "kv-basic", "kv-chained"], false);
+        let mut left = vec![budget.work_until_verdict()];
+        while let Some(round) = budget.round_for_verdict() {
+            let lab = budget.accounts[0].test.lab();
+            assert_eq!(budget.has_passed_short_tests(lab), left.len() > 1);
+            for (test, _) in round.runs {
+                budget.count(test, &Run::without_end(Outcome::Passed), usual_work(&budget.accounts[test].test));
+            }
+            left.push(budget.work_until_verdict());
+        }
+        assert_eq!([0, 1, 2].map(|test| budget.planned(test)), [1, 1, 1]);
+        assert!(matches!(left[..], [Some(first), Some(second), None] if first > second), "{left:?}");
     }
 
     #[test]

@@ -24,6 +24,7 @@ pub(crate) trait Cache: Send + Sync {
 }
 
 /// All that a worker knows of a finished run.
+#[derive(Clone)]
 pub(super) struct FinishedRun {
     /// It names no trace yet.
     pub(super) result: RunResult,
@@ -46,11 +47,13 @@ pub(super) struct Key {
     pub(super) seed: Seed,
     /// Whether it was played twice, if that is cheap.
     pub(super) is_checked: bool,
+    /// Whether it still lacks its run on the slow machine.
+    pub(super) is_held: bool,
 }
 
 impl Key {
     pub(super) fn name(self) -> String {
-        format!("run {} {} {}", self.iteration, self.seed, self.is_checked)
+        format!("run {} {} {} {}", self.iteration, self.seed, self.is_checked, self.is_held)
     }
 }
 

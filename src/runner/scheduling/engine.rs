@@ -11,6 +11,7 @@ use std::vec::IntoIter;
 use crossbeam::channel::{self, Receiver, RecvTimeoutError, Sender};
 
 use super::board::Board;
+use super::listener::Activity;
 use super::schedule::{Next, Schedule};
 use super::stop::Stop;
 use crate::runner::run::determinism::Pulse;
@@ -89,6 +90,10 @@ impl<R: Send + 'static> Workers<R> {
     pub(in crate::runner) fn cancel(&self) -> Vec<(Next, crate::base::Instant)> {
         self.board.cancel()
     }
+
+    pub(super) fn activities(&self) -> Vec<Activity> {
+        self.board.activities()
+    }
 }
 
 impl<R> Iterator for Workers<R> {
@@ -137,6 +142,18 @@ impl<R> Worker<'_, R> {
         let result = work();
         self.board.begin(self.number, next);
         result
+    }
+
+    /// The same for the work of a compiler.
+    pub(super) fn compiling<T>(&self, next: Next, work: impl FnOnce() -> T) -> T {
+        self.unwatched(next, || {
+            self.board.compile(self.number, next);
+            work()
+        })
+    }
+
+    pub(super) fn is_first(&self) -> bool {
+        self.number == 0
     }
 
     /// Returns the pulse that runs in this process advance.

@@ -3,8 +3,10 @@
 //! | File | Contents |
 //! |---|---|
 //! | `start` | plays a campaign |
+//! | `phase` | the order of all work in a check |
 //! | `rounds` | plays a check |
-//! | `session` | plays their runs in this process |
+//! | `session`, `playing` | play their runs in this process |
+//! | `listener` | what they tell their caller |
 //! | `cache` | keeps the results of runs |
 //! | `engine` | plays items on all cores, also for `raftlab grade` and `raftlab bugs` |
 //! | `schedule`, `search` | choose the next item |
@@ -20,6 +22,9 @@ pub(super) mod budget;
 pub(super) mod cache;
 pub(super) mod child;
 pub(super) mod engine;
+pub(super) mod listener;
+pub(super) mod phase;
+mod playing;
 mod rounds;
 pub(super) mod schedule;
 pub(super) mod search;

@@ -2,10 +2,11 @@
 
 use std::io;
 
-use super::budget::{self, Allowances, Budget};
+use super::budget::{self, Budget};
+use super::listener::Listener;
 use super::rounds;
 use super::schedule::{Order, Schedule, Todo};
-use super::session::{Controls, Listener, Options, Session};
+use super::session::{Conditions, Controls, Options, Session};
 use crate::api::install_logger;
 use crate::runner::campaign::CampaignSpec;
 use crate::runner::ending::Ending;
@@ -41,10 +42,10 @@ pub(crate) fn run_with(
         let todo = first.iter().cloned().map(|iterations| Box::new(iterations.into_iter()) as Todo);
         session.perform(
             Schedule::new(Order::InTurn, todo),
-            Allowances::new(),
+            Conditions::default(),
             &mut summary,
             listener,
-            &mut |_, _| (),
+            &mut |_, _, _| (),
         )?;
         let (played, failed) = (summary.played() - before, summary.failed());
         if played == runs {
@@ -61,7 +62,7 @@ pub(crate) fn run_with(
         done.iter_mut().zip(first).for_each(|(done, mut first)| done.append(&mut first));
     }
     expect_work(&session, &summary);
-    session.perform(session.rest(done, suspected), Allowances::new(), &mut summary, listener, &mut |_, _| ())?;
+    session.perform(session.rest(done, suspected), Conditions::default(), &mut summary, listener, &mut |_, _, _| ())?;
     Ok(summary)
 }
 

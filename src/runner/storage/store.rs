@@ -357,7 +357,7 @@ impl Store {
 }
 
 /// A campaign that is stored in a folder.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct StoredCampaign {
     /// The folder.
     pub folder: PathBuf,

@@ -23,7 +23,7 @@ pub(super) struct Builds {
     /// The notes that the user has seen. Most are about the Raft, which every part contains.
     notes: Mutex<BTreeSet<String>>,
     /// The campaign's progress, above which notes appear.
-    pub(crate) progress: OnceLock<ProgressBar>,
+    progress: Mutex<Option<ProgressBar>>,
 }
 
 struct Part {
@@ -45,7 +45,7 @@ impl Builds {
             programs: programs.clone(),
             parts: BTreeMap::new(),
             notes: Mutex::default(),
-            progress: OnceLock::new(),
+            progress: Mutex::default(),
         };
         for part in parts {
             let prepared = loader.read(*part, &mut |note| builds.tell(note));
@@ -198,8 +198,12 @@ impl Builds {
         }
     }
 
+    pub(super) fn set_progress(&self, progress: ProgressBar) {
+        *open(&self.progress) = Some(progress);
+    }
+
     fn above_progress(&self, print: impl FnOnce()) {
-        match self.progress.get() {
+        match &*open(&self.progress) {
             Some(progress) => progress.suspend(print),
             None => print(),
         }
@@ -234,8 +238,8 @@ impl Builder for Builds {
         sums.into_iter().for_each(|(lab, work)| self.programs.expect(lab, work));
     }
 
-    fn is_optimising(&self, test: &Test) -> bool {
-        self.programs.is_optimising(test.lab())
+    fn optimise(&self, test: &Test) -> bool {
+        self.programs.optimise(test.lab())
     }
 }
 

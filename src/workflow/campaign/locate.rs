@@ -1,6 +1,7 @@
 //! Finds the source lines of those findings of a campaign that its reports describe.
 #![expect(clippy::disallowed_types, reason = "a user who interrupts waits in real time, which no run sees")]
 
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
@@ -12,7 +13,7 @@ use super::probed_crate::ProbedCrate;
 use crate::diagnosis::{Diagnoser, Problem};
 use crate::lab::Test;
 use crate::memory::{Change, Tracker};
-use crate::runner::internal::{Finding, Locations, RunResult, Summary};
+use crate::runner::internal::{Finding, Kind, Locations, RunResult, Summary};
 
 /// Maximum number of findings whose lines need another play of their run.
 const REPLAYED: usize = 16;
@@ -38,29 +39,44 @@ pub(crate) fn locate(plan: &Plan, summary: &Summary, mut known: Locations, inter
 #[derive(Default)]
 pub(crate) struct EarlyLines {
     pub(crate) found: Locations,
+    /// The symptoms that have had their turn.
+    known: BTreeSet<Kind>,
     /// Number of runs that were played again for them.
     replays: usize,
 }
 
 impl EarlyLines {
-    /// Locates the symptoms that a run is the first to show. `summary` already contains it. Returns whether there are any.
-    pub(crate) fn add(&mut self, plan: &Plan, result: &RunResult, summary: &Summary, interrupted: &AtomicBool) -> bool {
-        let earliest = summary.symptoms.all().filter_map(|symptom| symptom.earliest.as_ref());
-        let new = earliest.filter(|(first, _)| first.iteration == result.iteration && first.test == result.test);
-        let mut new: Vec<Example<'_>> = new.map(|(first, finding)| (first, finding)).collect();
+    /// Locates each symptom that is new since the last call in its earliest run. Returns whether there are any.
+    pub(crate) fn add(&mut self, plan: &Plan, summary: &Summary, interrupted: &AtomicBool) -> bool {
+        let mut new: Vec<Example<'_>> = Vec::new();
+        for (kind, symptom) in &summary.symptoms.0 {
+            if let Some((result, finding)) = symptom.earliest.as_ref().filter(|_| !self.known.contains(kind)) {
+                self.known.insert(kind.clone());
+                new.push((result, finding));
+            }
+        }
         let has_new = !new.is_empty();
-        new.retain(|(_, finding)| !finding.is_request_storm() && (finding.place.is_some() || self.replays < REPLAYED));
-        self.replays += usize::from(new.iter().any(|(_, finding)| finding.place.is_none()));
+        new.retain(|(result, finding)| !finding.is_request_storm() && !self.found.has_searched(result.seed, finding));
+        let mut replayed = Vec::new();
+        new.retain(|(result, finding)| {
+            let needs_replay = finding.place.is_none() && !replayed.contains(&result.seed);
+            if needs_replay && self.replays + replayed.len() == REPLAYED {
+                return false;
+            }
+            replayed.extend(needs_replay.then_some(result.seed));
+            true
+        });
+        self.replays += replayed.len();
         self.found.extend(lines_in_plan(plan, &new, interrupted));
         has_new
     }
 }
 
-/// Returns the summary of a failed run, with the source lines of its mistakes.
+/// Returns the summary of a failed run, with the source lines of its mistakes and the `known` ones.
 pub(crate) fn diagnose(plan: &Plan, result: &RunResult, known: Locations, interrupted: &AtomicBool) -> Summary {
     let mut summary = summary_of(result);
     summary.mode = plan.schedule.mode;
-    summary.locations = locate(plan, &summary, known, interrupted);
+    summary.locations = if plan.schedule.verdict_only { known } else { locate(plan, &summary, known, interrupted) };
     summary
 }
 

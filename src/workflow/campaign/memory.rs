@@ -44,12 +44,7 @@ impl Memory {
     pub(crate) fn open(plan: &Plan, manifest: &Manifest, is_stored: bool) -> Memory {
         let subject = &plan.subject;
         let sources = subject.sources();
-        let variant = match sources {
-            None => subject.name.clone(),
-            Some(_) if subject.has_reference_raft() => Manifest::REFERENCE_RAFT.to_owned(),
-            Some(_) => String::new(),
-        };
-        let file = RecordFile { sources: sources.clone(), variant };
+        let file = record_file(sources.clone(), &subject.name, subject.has_reference_raft());
         let mut code = subject.code(&plan.selection.tests);
         code.tests = digests_of_tests(manifest);
         let read =
@@ -219,6 +214,16 @@ impl Memory {
         let own = self.record.problems.iter().filter(|entry| entry.is_in(&self.code));
         own.flat_map(|entry| entry.symptoms.iter().cloned()).collect()
     }
+}
+
+/// A solution has another record on the reference Raft.
+pub(super) fn record_file(sources: Option<PathBuf>, name: &str, has_reference_raft: bool) -> RecordFile {
+    let variant = match sources {
+        None => name.to_owned(),
+        Some(_) if has_reference_raft => Manifest::REFERENCE_RAFT.to_owned(),
+        Some(_) => String::new(),
+    };
+    RecordFile { sources, variant }
 }
 
 fn digests_of_tests(manifest: &Manifest) -> BTreeMap<String, String> {

@@ -13,6 +13,7 @@
 //! | `cached` | The results that a check need not compute again |
 //! | `memory` | Reads and stores the record of the solution's problems |
 //! | `revisit` | The runs with which a check goes back to the open ones |
+//! | `open_problems` | The numbers of the open ones |
 //! | `again` | One of its problems, after the code has changed |
 //! | `locate` | The source lines of its findings |
 //! | `probed` | The programs that answer a question about one of its runs |
@@ -38,6 +39,7 @@ pub(crate) mod locate;
 pub(crate) mod memory;
 mod new_go;
 pub(crate) mod old_program;
+pub(crate) mod open_problems;
 pub(crate) mod plan;
 pub(crate) mod probed;
 pub(crate) mod probed_crate;

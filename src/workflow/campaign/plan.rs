@@ -244,6 +244,7 @@ impl Plan {
             has_budget: !self.schedule.has_fixed_runs(),
             skips_later_parts: self.schedule.budget == Budget::EqualWork { skips_later_parts: true },
             added: self.selection.added.clone(),
+            holds_runs: false,
             builder: self.subject.builder(bar),
             cache: self.cache.clone(),
         }

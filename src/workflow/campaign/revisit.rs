@@ -1,20 +1,21 @@
-//! Plans the runs with which a check begins: those that show whether the open problems are still there.
+//! Plans the runs of a check that show whether the open problems are still there.
 //!
-//! For one problem after the other, it repeats the runs that have shown it, and then plays new ones of the test that can confirm a
-//! fix with the least work. Work is counted, so the number of workers changes nothing.
+//! It first repeats the reported run of each error. Later, for one problem after the other, it repeats further runs that have
+//! shown it, and then plays new ones of the test that can confirm a fix with the least work. Work is counted, so the number of
+//! workers changes nothing.
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use super::locate::{diagnose, locate, verify_fix};
+use super::locate::{diagnose, verify_fix};
 use super::plan::{GoingBack, Plan};
-use crate::base::OrderBy as _;
+use crate::base::{OrderBy as _, Seed};
 use crate::cluster::LabKind;
-use crate::memory::{Change, Changed, Entry, Example, Sighting, Tracker};
-use crate::runner::internal::{Locations, Opening, Summary, Work, usual_work};
+use crate::memory::{Change, Changed, Entry, Example, Repetition, Sighting, Tracker};
+use crate::runner::internal::{Locations, Request, RunResult, Summary, Work, usual_work};
 
-/// The work for all problems, which takes about so many seconds of CPU time.
-pub(crate) const SECONDS: u64 = 30;
+/// The work for confirming all fixes, which takes about so many seconds of CPU time.
+const SECONDS: u64 = 30;
 const SECOND: Work = 1_000_000_000;
 
 /// The work for the problems without an edit if the first one is still there. The student may have fixed one from elsewhere.
@@ -39,17 +40,15 @@ const CANDIDATES: usize = 100_000;
 
 pub(crate) struct Revisit {
     how: GoingBack,
-    /// Those whose functions the student has edited come first.
+    /// Those that the student has probably just worked on come first.
     waiting: VecDeque<Visit>,
-    /// The work of the problems that are settled.
+    /// The work for confirming the problems that are settled.
     spent: Work,
     /// What may have been spent when the problems without an edit are settled.
     total: Work,
     /// The problem at which the check ends if it is still there.
     first: Option<usize>,
     ends_check: bool,
-    /// The diagnoses of its runs.
-    pub(crate) locations: Locations,
 }
 
 /// The runs for one problem.
@@ -57,17 +56,31 @@ struct Visit {
     /// Its place in the record.
     problem: usize,
     is_edited: bool,
+    /// Whether its first run is to be repeated before all else.
+    is_urgent: bool,
     /// The runs that are yet to be repeated, each with the index of its test. The reported one comes first.
     repeats: VecDeque<(usize, Example)>,
+    /// The urgent run, while it is being played.
+    awaited: Option<(usize, Example)>,
     /// The tests whose runs can confirm a fix, the cheapest first. Each is a sighting's place, and the index of its test.
     confirming: Vec<(usize, usize)>,
     /// The number of new runs of the first of them, and the last iteration.
     played: u64,
     last_iteration: u64,
-    has_diagnosed_suspect: bool,
-    /// The lab of its first run, and whether that usually takes less than a second.
+    /// The runs that have been diagnosed for it.
+    diagnosed: Vec<Seed>,
+    /// The index of its first run's test, that test's lab, and whether the run usually takes less than a second.
+    test: usize,
     lab: LabKind,
     is_cheap: bool,
+}
+
+/// What a check has found so far.
+pub(crate) struct Findings<'a> {
+    pub(crate) summary: &'a Summary,
+    /// The diagnoses so far. Those that decide whether a problem is still there are added.
+    pub(crate) locations: &'a mut Locations,
+    pub(crate) interrupted: &'a AtomicBool,
 }
 
 impl Revisit {
@@ -80,9 +93,8 @@ impl Revisit {
         // A student who has worked on another lab knows that this problem is still there.
         let entry = tracker.entry(first);
         let may_end = how.may_end_early && entry.is_error && !entry.is_fully_checked(tracker.code());
-        let is_required = |(test, _): &(usize, Example)| !plan.selection.tests[*test].test.info.is_challenge();
-        let may_end = may_end && visits[0].repeats.front().is_none_or(is_required);
-        visits.order_by_key(|visit| !visit.is_edited);
+        let may_end = may_end && !plan.selection.tests[visits[0].test].test.info.is_challenge();
+        visits.order_by_key(|visit| (tracker.entry(visit.problem).has_passed_again(), !visit.is_edited));
         Some(Revisit {
             how,
             waiting: visits.into(),
@@ -90,7 +102,6 @@ impl Revisit {
             total: SECONDS * SECOND,
             first: may_end.then_some(first),
             ends_check: how.only_confirms,
-            locations: Locations::default(),
         })
     }
 
@@ -104,9 +115,10 @@ impl Revisit {
         Some(self.waiting.front()?.problem)
     }
 
-    /// Returns the index of the test that comes first, before any run is played.
-    pub(crate) fn first_test(&self) -> usize {
-        self.waiting[0].repeats[0].0
+    /// Returns the index of the test that comes first. Returns none if the check begins with its verdict.
+    pub(crate) fn first_test(&self) -> Option<usize> {
+        let urgent = self.waiting.iter().find(|visit| visit.is_urgent);
+        Some(urgent.or(self.waiting.front().filter(|_| self.ends_check))?.test)
     }
 
     /// Returns whether the check plays nothing else.
@@ -114,76 +126,113 @@ impl Revisit {
         self.ends_check
     }
 
-    /// Returns the next runs, and the problems that have just been settled. `summary` has the runs so far, and `spent` is their work.
-    pub(crate) fn next(
+    /// Returns the next reported runs of errors. Those with the seed of this campaign are played together.
+    pub(crate) fn reported_runs(&mut self, plan: &Plan) -> Option<Request> {
+        let mut own_runs = Vec::new();
+        for visit in self.waiting.iter_mut().filter(|visit| visit.is_urgent) {
+            if let Request::Play(runs) = repeat(plan, visit.repeats[0]) {
+                own_runs.extend(runs);
+                visit.await_first_run();
+            }
+        }
+        if !own_runs.is_empty() {
+            return Some(Request::Play(own_runs));
+        }
+        let foreign = self.waiting.iter().find(|visit| visit.is_urgent)?.repeats[0];
+        for visit in self.waiting.iter_mut().filter(|visit| visit.is_urgent && visit.repeats[0] == foreign) {
+            visit.await_first_run();
+        }
+        Some(repeat(plan, foreign))
+    }
+
+    /// Returns the problems whose reported run this is, each with what has become of that run.
+    pub(crate) fn answers(&mut self, plan: &Plan, tracker: &Tracker, result: &RunResult) -> Vec<(Changed, Repetition)> {
+        let is_this_run = |(test, example): &mut (usize, Example)| {
+            let has_seed = [example.seed, example.seed.on_slow_machine()].contains(&result.seed);
+            has_seed && plan.selection.tests[*test].test.info == result.test
+        };
+        let mut answers = Vec::new();
+        for visit in &mut self.waiting {
+            if visit.awaited.take_if(is_this_run).is_some()
+                && let Some(repetition) = tracker.repetition(visit.problem, result)
+            {
+                answers.push((tracker.changed(visit.problem), repetition));
+            }
+        }
+        answers
+    }
+
+    /// Returns the first problem if the reported runs show that it is still there. The check then only confirms other fixes.
+    pub(crate) fn end_at_first_problem(
         &mut self,
         plan: &Plan,
         tracker: &mut Tracker,
-        summary: &Summary,
-        spent: Work,
-        interrupted: &AtomicBool,
-    ) -> (Opening, Vec<Changed>) {
-        // The tests of a lab that does not compile would be asked for again and again.
-        if plan.subject.failed_build().is_some() {
-            self.waiting.clear();
+        findings: &mut Findings<'_>,
+    ) -> Option<Changed> {
+        let place = self.waiting.iter().position(|visit| Some(visit.problem) == self.first)?;
+        self.waiting[place].recognise(plan, tracker, findings);
+        // If it has only been a warning so far, ending here would let the check pass without its tests.
+        if tracker.change(self.waiting[place].problem) != Some(Change::StillThere) || findings.summary.failed() == 0 {
+            return None;
         }
-        self.recognise(plan, tracker, summary, interrupted);
-        let mut settled = Vec::new();
-        while let Some(mut visit) = self.waiting.pop_front() {
-            // The example of a symptom can be a run with another cause.
-            if tracker.change(visit.problem) != Some(Change::StillThere)
-                && let Some(suspect) = tracker.suspect(visit.problem).cloned()
-                && !std::mem::replace(&mut visit.has_diagnosed_suspect, true)
-                && !plan.schedule.verdict_only
-            {
-                let single = diagnose(plan, &suspect, self.locations.clone(), interrupted);
-                tracker.recognise(&single);
-                self.locations = single.locations;
-            }
-            if let Some(runs) = self.runs_for(&mut visit, plan, tracker, spent) {
-                self.waiting.push_front(visit);
-                return (runs, settled);
-            }
-            verify_fix(plan, tracker, visit.problem, interrupted.load(Ordering::Relaxed));
-            let changed = tracker.settle(visit.problem, self.how.limit.is_none() && !self.ends_check);
-            self.spent = spent;
-            // If it has only been a warning so far, ending here would let the check pass without its tests.
-            if changed.change == Some(Change::StillThere) && self.first == Some(visit.problem) && summary.failed() > 0 {
-                // Another lab would have to be compiled.
-                self.waiting.retain(|other| other.is_edited || other.lab == visit.lab && other.is_cheap);
-                self.total = self.total.min(spent.saturating_add(AFTER_FIRST));
-                self.ends_check = true;
-            }
-            if self.is_worth_telling(&changed) {
-                settled.push(changed);
-            }
-        }
-        (if self.ends_check { Opening::End } else { Opening::GoOn }, settled)
+        let first = self.waiting.remove(place)?;
+        // Runs of another lab are not worth the wait.
+        self.waiting.retain(|other| other.is_edited || other.lab == first.lab && other.is_cheap);
+        self.total = AFTER_FIRST;
+        self.ends_check = true;
+        Some(tracker.settle(first.problem, false))
     }
 
-    /// The identity of a problem depends on its diagnosis.
-    fn recognise(&mut self, plan: &Plan, tracker: &mut Tracker, summary: &Summary, interrupted: &AtomicBool) {
-        let mut summary = summary.clone();
-        if !plan.schedule.verdict_only {
-            self.locations = locate(plan, &summary, std::mem::take(&mut self.locations), interrupted);
-            summary.set_locations(self.locations.clone());
+    /// Estimates the work that the remaining fixes need.
+    pub(crate) fn work_left(&self, plan: &Plan, tracker: &Tracker) -> Work {
+        let work_of = |visit: &Visit| match (tracker.change(visit.problem), visit.confirming.first()) {
+            (Some(Change::Unconfirmed { runs, needed }), Some(&(_, test))) => {
+                (needed - runs).saturating_mul(usual_work(&plan.selection.tests[test].test))
+            }
+            _ => 0,
+        };
+        let work = self.waiting.iter().map(work_of).fold(0, Work::saturating_add);
+        if self.how.only_confirms { work } else { work.min((SECONDS * SECOND).saturating_sub(self.spent)) }
+    }
+
+    /// Returns the next runs that can confirm a fix, and the problems that have just been settled. `spent` is the work of all such
+    /// runs so far.
+    pub(crate) fn confirm(
+        &mut self,
+        plan: &Plan,
+        tracker: &mut Tracker,
+        findings: &mut Findings<'_>,
+        spent: Work,
+    ) -> (Option<Request>, Vec<Changed>) {
+        let mut settled = Vec::new();
+        while let Some(mut visit) = self.waiting.pop_front() {
+            // The tests of a lab that does not compile would be asked for again and again.
+            if plan.subject.failed_build().is_some() && visit.has_broken_test(plan) {
+                continue;
+            }
+            visit.recognise(plan, tracker, findings);
+            if let Some(runs) = self.runs_for(&mut visit, plan, tracker, spent) {
+                self.waiting.push_front(visit);
+                return (Some(runs), settled);
+            }
+            verify_fix(plan, tracker, visit.problem, findings.interrupted.load(Ordering::Relaxed));
+            settled.push(tracker.settle(visit.problem, self.how.limit.is_none() && !self.ends_check));
+            self.spent = spent;
         }
-        tracker.recognise(&summary);
+        (None, settled)
     }
 
     /// Returns none if the problem is settled.
-    fn runs_for(&self, visit: &mut Visit, plan: &Plan, tracker: &Tracker, spent: Work) -> Option<Opening> {
+    fn runs_for(&self, visit: &mut Visit, plan: &Plan, tracker: &Tracker, spent: Work) -> Option<Request> {
         let entry = tracker.entry(visit.problem);
         if matches!(tracker.change(visit.problem), Some(Change::StillThere | Change::Back)) {
             return None;
         }
         let total = if visit.is_edited { SECONDS * SECOND } else { self.total };
         let left = total.saturating_sub(self.spent);
-        let is_due = left > 0 || visit.is_edited || self.how.only_confirms || self.first == Some(visit.problem);
-        if is_due && let Some((test, Example { seed, iteration })) = visit.repeats.pop_front() {
-            let own_seed = plan.selection.tests[test].test.info.seed_of_run(plan.schedule.seed, iteration);
-            let is_own = iteration > 0 && seed == own_seed;
-            return Some(if is_own { Opening::Play(test, vec![iteration]) } else { Opening::Repeat(test, seed) });
+        let is_due = left > 0 || visit.is_edited || self.how.only_confirms;
+        if is_due && let Some(run) = visit.repeats.pop_front() {
+            return Some(repeat(plan, run));
         }
         let allowed = if self.how.only_confirms {
             Work::MAX
@@ -194,13 +243,12 @@ impl Revisit {
         };
         visit.new_runs(plan, tracker, self.how.limit, spent.saturating_sub(self.spent), allowed)
     }
+}
 
-    /// After the first problem is still there, those without an edit get so few runs that only an answer is worth a line.
-    pub(crate) fn is_worth_telling(&self, changed: &Changed) -> bool {
-        let needs_no_runs = changed.change == Some(Change::TestChanged);
-        let has_had_runs = changed.is_edited || !self.ends_check || self.how.only_confirms;
-        changed.change.is_some_and(|change| has_had_runs || needs_no_runs || !change.is_undecided())
-    }
+fn repeat(plan: &Plan, (test, Example { seed, iteration }): (usize, Example)) -> Request {
+    let own_seed = plan.selection.tests[test].test.info.seed_of_run(plan.schedule.seed, iteration);
+    let is_own = iteration > 0 && seed == own_seed;
+    if is_own { Request::Play(vec![(test, iteration)]) } else { Request::Repeat(test, seed) }
 }
 
 impl Visit {
@@ -224,18 +272,50 @@ impl Visit {
         Some(Visit {
             problem,
             is_edited: entry.is_edited(code),
+            is_urgent: entry.is_error || plan.selection.rules.strict,
             repeats: selected
                 .iter()
                 .take(REPEATED)
                 .map(|&(place, test)| (test, entry.sightings[place].example))
                 .collect(),
+            awaited: None,
             confirming,
             played: 0,
             last_iteration: 0,
-            has_diagnosed_suspect: false,
+            diagnosed: Vec::new(),
+            test: first,
             lab: plan.selection.tests[first].test.lab(),
             is_cheap: work_of(first) < SECOND,
         })
+    }
+
+    fn await_first_run(&mut self) {
+        self.is_urgent = false;
+        self.awaited = self.repeats.pop_front();
+    }
+
+    fn has_broken_test(&self, plan: &Plan) -> bool {
+        let repeated = self.repeats.iter().map(|(test, _)| *test);
+        let mut tests = repeated.chain(self.confirming.iter().map(|(_, test)| *test));
+        tests.any(|test| plan.subject.build(&plan.selection.tests[test].test).is_err())
+    }
+
+    /// Diagnoses runs that can show the problem, until one does. The identity of a problem depends on its diagnosis.
+    fn recognise(&mut self, plan: &Plan, tracker: &mut Tracker, findings: &mut Findings<'_>) {
+        let entry = tracker.entry(self.problem);
+        let alike = findings.summary.symptoms.all().filter(|symptom| entry.can_be(&symptom.finding));
+        // The example of a symptom can be a run with another cause, so the problem's own runs come first.
+        let own = tracker.suspect(self.problem).into_iter();
+        let suspects: Vec<RunResult> = own.chain(alike.map(|symptom| &symptom.result)).cloned().collect();
+        for suspect in suspects {
+            if tracker.is_seen(self.problem) || self.diagnosed.contains(&suspect.seed) {
+                continue;
+            }
+            self.diagnosed.push(suspect.seed);
+            let single = diagnose(plan, &suspect, std::mem::take(findings.locations), findings.interrupted);
+            tracker.recognise(&single);
+            *findings.locations = single.locations;
+        }
     }
 
     /// Returns the next round, up to the iteration `limit`. The problem has cost `spent` of the work that is `allowed`.
@@ -246,7 +326,7 @@ impl Visit {
         limit: Option<u64>,
         spent: Work,
         allowed: Work,
-    ) -> Option<Opening> {
+    ) -> Option<Request> {
         let (entry, code, change) = (tracker.entry(self.problem), tracker.code(), tracker.change(self.problem));
         let &(place, test) = self.confirming.first()?;
         let sighting = &entry.sightings[place];
@@ -260,8 +340,9 @@ impl Visit {
             self.last_iteration = 0;
             return self.new_runs(plan, tracker, limit, spent, allowed);
         }
-        let wanted = self.round_size(entry, sighting, tracker, spent, allowed);
         let (config, planned) = (plan.config(), &plan.selection.tests[test].test);
+        let each = spent.checked_div(self.played).unwrap_or(usual_work(planned)).max(1);
+        let wanted = self.missing_runs(entry, sighting, tracker, spent, each).min(((allowed - spent) / each).max(1));
         let would_count = |iteration: &u64| {
             let seed = planned.info.seed_of_run(plan.schedule.seed, *iteration);
             sighting.would_count(code, plan.schedule.seed, *iteration, seed)
@@ -273,11 +354,11 @@ impl Visit {
         let iterations: Vec<u64> = candidates.take(CANDIDATES).filter(would_count).take(wanted as usize).collect();
         self.last_iteration = *iterations.last()?;
         self.played += iterations.len() as u64;
-        Some(Opening::Play(test, iterations))
+        Some(Request::Play(iterations.into_iter().map(|iteration| (test, iteration)).collect()))
     }
 
-    fn round_size(&self, entry: &Entry, sighting: &Sighting, tracker: &Tracker, spent: Work, allowed: Work) -> u64 {
-        let each = (spent / (self.played + 1)).max(1);
+    /// Returns the size of the next round, if `each` run takes so much work.
+    fn missing_runs(&self, entry: &Entry, sighting: &Sighting, tracker: &Tracker, spent: Work, each: Work) -> u64 {
         let passes = sighting.passes(tracker.code());
         let missing = if matches!(tracker.change(self.problem), Some(Change::Fixed { .. })) {
             THOROUGH_RUNS.saturating_sub(passes).min(THOROUGH_WORK.saturating_sub(spent) / each)
@@ -285,6 +366,6 @@ impl Visit {
             entry.needed(sighting.rate, tracker.code()).saturating_sub(passes)
         };
         // Small rounds end soon after a run that shows the problem.
-        missing.min((self.played / 2).max(2)).min(((allowed - spent) / each).max(1))
+        missing.min((self.played / 2).max(2))
     }
 }

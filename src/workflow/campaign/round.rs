@@ -8,7 +8,7 @@ use std::sync::atomic::AtomicBool;
 use super::old_program::{End, play_here};
 use super::plan::Plan;
 use crate::report::Human;
-use crate::runner::internal::{CampaignSpec, Listener, Opening, Planned, RunResult, Summary, Work};
+use crate::runner::internal::{CampaignSpec, Listener, Phase, Planned, Request, RunResult, Summary, Work};
 use crate::workflow::error::Failed;
 
 /// Some runs of one test.
@@ -56,9 +56,13 @@ impl<'a> Runs<'a> {
 }
 
 impl Listener for Runs<'_> {
-    fn opening(&mut self, _: &Summary, spent: Work) -> Opening {
+    fn begins(&mut self, phase: Phase, _: &Summary) -> bool {
+        phase == Phase::ReportedRuns
+    }
+
+    fn request(&mut self, _: &Summary, spent: Work) -> Option<Request> {
         self.work = spent;
-        self.iterations.take().map_or(Opening::End, |iterations| Opening::Play(0, iterations.collect()))
+        Some(Request::Play(self.iterations.take()?.map(|iteration| (0, iteration)).collect()))
     }
 
     fn run_finished(&mut self, result: &RunResult, _: &Summary) {

@@ -16,10 +16,11 @@ use super::results::Results;
 use super::revisit::Revisit;
 use crate::memory::Tracker;
 use crate::runner::internal::{
-    Controls, Ending, Listener, Locations, MANIFEST, Manifest, Progress, Summary, TraceFolder, run_with,
+    Controls, Ending, Listener, Locations, MANIFEST, Manifest, Options, Progress, Summary, TraceFolder, run_with,
 };
 use crate::workflow::error::Failed;
 use crate::workflow::interrupt::stop_on_signals;
+use crate::workflow::output;
 
 /// A campaign whose subject is built, and whose folder exists.
 pub(crate) struct Campaign {
@@ -63,9 +64,13 @@ impl Campaign {
         if revisit.is_none() && plan.schedule.going_back.is_some_and(|how| how.only_confirms) {
             return Err(Failed::usage("these tests have no earlier problem that is still open; leave out --confirm"));
         }
-        plan.build(&Vec::from_iter(
-            revisit.as_ref().map(|revisit| plan.selection.tests[revisit.first_test()].test.clone()),
-        ))?;
+        let first = revisit.as_ref().and_then(Revisit::first_test).map(|test| plan.selection.tests[test].test.clone());
+        let shows_progress = plan.output.progress && !plan.output.quiet && plan.subject.is_in_go();
+        let spinner = shows_progress.then(|| output::spinner("compiling"));
+        plan.subject.builder(spinner.clone());
+        let built = plan.build(first.as_slice());
+        spinner.inspect(ProgressBar::finish_and_clear);
+        built?;
         plan.cache = plan.cache_of(&plan.subject);
         // A wrong baseline must not leave an empty folder behind.
         let gate = Gate::open(&mut plan)?;
@@ -99,7 +104,8 @@ impl Campaign {
         let plan = &self.plan;
         let began = Instant::now();
         let controls = Controls { interrupted: self.interrupted.clone(), traces: self.traces.clone() };
-        let options = plan.run_options(Some(bar));
+        // A limit on failures must also count those that only the slow machine shows.
+        let options = Options { holds_runs: plan.schedule.max_failures.is_none(), ..plan.run_options(Some(bar)) };
         let mut summary = run_with(plan.campaign(), progress, controls, options, listener).map_err(Failed::trouble)?;
 
         let failed_build = plan.subject.failed_build();

@@ -236,6 +236,15 @@ impl Subject {
         self.package().map(|package| Listing::of_rust(&package.folder, package.sources())).unwrap_or_default()
     }
 
+    /// Returns the line of a loop in Go whose short sleeps have made the runs so far slow.
+    pub(crate) fn costly_poll(&self) -> Option<String> {
+        #[cfg(feature = "go")]
+        if let Some(programs) = &self.programs {
+            return programs.costly_poll();
+        }
+        None
+    }
+
     /// Warns if a crate prints to the terminal.
     pub(crate) fn warn_of_untraced_prints(&self) {
         let Some(package) = self.package() else { return };
@@ -644,7 +653,7 @@ impl Subject {
     pub(crate) fn builder(&self, progress: Option<indicatif::ProgressBar>) -> Option<Arc<dyn Builder>> {
         let builds = self.builds.clone()?;
         if let Some(progress) = progress {
-            let _ = builds.progress.set(progress);
+            builds.set_progress(progress);
         }
         Some(builds)
     }

@@ -14,14 +14,14 @@ use crate::memory::{Change, Entry, Tracker};
 use crate::report::internal::{Origin, Page, ReplayCommand, full_name, scenario_file};
 use crate::report::watch::{Activity, Status};
 use crate::runner::internal::{
-    CampaignSpec, Controls, Effort, Listener, Locations, Opening, Planned, Progress, RunResult, Shrunk, Summary,
+    CampaignSpec, Controls, Effort, Listener, Locations, Phase, Planned, Progress, Request, RunResult, Shrunk, Summary,
     TraceFolder, Work, run_with, shrink, story, write_whole,
 };
 use crate::workflow::campaign::again::is_alike;
 use crate::workflow::campaign::locate::locate;
 use crate::workflow::campaign::memory::Memory;
 use crate::workflow::campaign::plan::{Budget, GoingBack, Plan, SEED};
-use crate::workflow::campaign::revisit::Revisit;
+use crate::workflow::campaign::revisit::{Findings, Revisit};
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::options::LabArgs;
 use crate::workflow::output;
@@ -72,7 +72,8 @@ fn has_error(summary: &Summary) -> bool {
 
 impl Round {
     fn play(&mut self) -> Result<(), Failed> {
-        let urgent = self.plan_revisit(false).map(|revisit| self.tests[revisit.first_test()].test.clone());
+        let urgent = self.plan_revisit(false).and_then(|revisit| revisit.first_test());
+        let urgent = urgent.map(|test| self.tests[test].test.clone());
         self.plan.build(urgent.as_slice())?;
         let still_failing = self.play_shrunk_tests()?;
         // A rare problem only gets all the runs that confirm its fix once no other one is in the way.
@@ -269,9 +270,16 @@ impl Round {
         let traces = Arc::new(TraceFolder::create(self.plan.storage.traces.clone()).map_err(Failed::trouble)?);
         let controls = Controls { interrupted: ended.clone(), traces };
         let options = self.plan.run_options(None);
-        let mut listener = RoundListener { round: self, revisit, goes_on, ended };
+        let mut listener = RoundListener {
+            round: self,
+            revisit,
+            phase: Phase::ReportedRuns,
+            known: Locations::default(),
+            goes_on,
+            ended,
+        };
         let mut summary = run_with(campaign, progress, controls, options, &mut listener).map_err(Failed::trouble)?;
-        let known = listener.revisit.map_or_else(Locations::default, |revisit| revisit.locations);
+        let known = listener.known;
         if let Some(failed) = self.plan.subject.failed_build() {
             return Err(failed);
         }
@@ -297,6 +305,9 @@ type GoesOn<'a> = &'a mut dyn FnMut(&mut Round, &RunResult, &Summary) -> bool;
 struct RoundListener<'a> {
     round: &'a mut Round,
     revisit: Option<Revisit>,
+    phase: Phase,
+    /// The diagnoses so far.
+    known: Locations,
     goes_on: GoesOn<'a>,
     ended: Arc<AtomicBool>,
 }
@@ -308,20 +319,38 @@ impl Listener for RoundListener<'_> {
         self.ended.fetch_or(is_over, Ordering::Relaxed);
     }
 
-    fn opening(&mut self, summary: &Summary, spent: Work) -> Opening {
-        let Some(revisit) = &mut self.revisit else { return Opening::GoOn };
-        let round = &mut *self.round;
-        let (opening, settled) = revisit.next(&round.plan, &mut round.tracker, summary, spent, &self.ended);
+    fn begins(&mut self, phase: Phase, summary: &Summary) -> bool {
+        self.phase = phase;
+        let Some(revisit) = &mut self.revisit else { return true };
+        if phase == Phase::FirstFailure {
+            let round = &mut *self.round;
+            let findings = &mut Findings { summary, locations: &mut self.known, interrupted: &self.ended };
+            if let Some(first) = revisit.end_at_first_problem(&round.plan, &mut round.tracker, findings) {
+                round.status.answer(&first, &summary.terms);
+            }
+        }
+        // Another campaign has the other phases.
+        matches!(phase, Phase::ReportedRuns | Phase::Fixes)
+    }
+
+    fn request(&mut self, summary: &Summary, spent: Work) -> Option<Request> {
+        let (revisit, round) = (self.revisit.as_mut()?, &mut *self.round);
+        let (request, settled) = if self.phase == Phase::ReportedRuns {
+            (revisit.reported_runs(&round.plan), Vec::new())
+        } else {
+            let findings = &mut Findings { summary, locations: &mut self.known, interrupted: &self.ended };
+            revisit.confirm(&round.plan, &mut round.tracker, findings, spent)
+        };
         for changed in &settled {
             round.status.answer(changed, &summary.terms);
         }
-        let Some(place) = revisit.current() else { return Opening::End };
+        let place = revisit.current().filter(|_| request.is_some())?;
         let name = round.name_of(round.tracker.entry(place));
         round.tell(match round.tracker.change(place) {
             Some(Change::Unconfirmed { runs, needed }) => Activity::Confirming { name, passed: runs, needed },
             _ => Activity::Repeating(name),
         });
-        opening
+        request
     }
 
     fn trace_failed(&mut self, _: &io::Error) {}

@@ -21,7 +21,7 @@ use serde::{Deserialize, Serialize};
 
 use super::local::{self, End};
 use crate::runner::internal::{
-    CampaignSpec, Listener, Mode, Opening, Planned, Progress, Record, RunResult, Summary, Work, end_group,
+    self as runner, CampaignSpec, Listener, Mode, Phase, Planned, Progress, Record, RunResult, Summary, Work, end_group,
 };
 use crate::workflow::campaign::plan::Plan;
 use crate::workflow::cargo::program::Program;
@@ -42,8 +42,8 @@ struct Request {
     is_search: bool,
 }
 
-/// The index of a test and its iterations, or none at the end of a search.
-type Round = Option<(usize, Vec<u64>)>;
+/// The runs of a round, each the index of a test and an iteration. None at the end of a search.
+type Round = Option<Vec<(usize, u64)>>;
 
 /// What the old program says.
 #[derive(Serialize, Deserialize)]
@@ -129,11 +129,10 @@ pub(super) fn play(
                 listener.run_finished(&result, &summary);
             }
             Some(Message::NeedsRound(spent)) => {
-                let round: Round = match listener.opening(&summary, spent) {
-                    Opening::Play(test, iterations) => Some((test, iterations)),
-                    Opening::End => None,
-                    Opening::Repeat(..) | Opening::GoOn => unreachable!("the gate only asks for iterations"),
-                };
+                let round: Round = listener.request(&summary, spent).map(|request| match request {
+                    runner::Request::Play(runs) => runs,
+                    runner::Request::Repeat(..) => unreachable!("the gate only asks for iterations"),
+                });
                 send(process.stdin(), &round);
             }
             Some(Message::Done) => return Ok(End::Complete),
@@ -177,10 +176,14 @@ impl Listener for GateListener {
         send(&mut self.output, &Message::Run(summary.place_of(result), Box::new(Record::of(result))));
     }
 
-    fn opening(&mut self, _: &Summary, spent: Work) -> Opening {
+    fn begins(&mut self, phase: Phase, _: &Summary) -> bool {
+        phase == Phase::ReportedRuns
+    }
+
+    fn request(&mut self, _: &Summary, spent: Work) -> Option<runner::Request> {
         send(&mut self.output, &Message::NeedsRound(spent));
         let round: Round = receive(&self.lines).flatten();
-        round.map_or(Opening::End, |(test, iterations)| Opening::Play(test, iterations))
+        round.map(runner::Request::Play)
     }
 
     fn trace_failed(&mut self, _: &io::Error) {}
