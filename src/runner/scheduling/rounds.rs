@@ -163,8 +163,11 @@ impl Check<'_> {
     /// Finishes the runs that wait for the slow machine. The budget has counted them already.
     fn play_held(&mut self) -> io::Result<bool> {
         expect_work(self.session, &self.budget, Phase::SlowMachine);
-        let schedule = self.schedule(&self.session.held_runs());
-        self.session.perform(schedule, Conditions::default(), self.summary, self.listener, &mut |_, _, _| ())?;
+        let (schedule, session) = (self.schedule(&self.session.held_runs()), self.session);
+        let (budget, pace) = (&self.budget, &self.pace);
+        session.perform(schedule, Conditions::default(), self.summary, self.listener, &mut |_, _, listener| {
+            listener.expects(pace.outlook(session, budget));
+        })?;
         Ok(self.session.held_runs().is_empty())
     }
 
@@ -248,7 +251,10 @@ impl Pace {
         let seconds_per_unit = (self.time.as_secs_f64() + ASSUMED_SECONDS) / (self.work as f64 + ASSUMED_SECONDS * 1e9);
         let workers = session.campaign.jobs.min(rayon::current_num_threads());
         let time = |work: Work| Duration::from_secs_f64(work as f64 * seconds_per_unit / workers as f64);
-        let left = (0..session.campaign.tests.len()).map(|test| budget.work_left(test)).fold(0, Work::saturating_add);
+        let of_tests = (0..session.campaign.tests.len()).map(|test| budget.work_left(test));
+        // The slow machine is half of the work of a held run.
+        let held: Work = session.held().values().map(|run| run.cost.work / 2).sum();
+        let left = of_tests.fold(held, Work::saturating_add);
         Outlook { until_verdict: budget.work_until_verdict().map(time), in_all: time(left) }
     }
 }
