@@ -78,6 +78,10 @@ SERVER = "kvraft1/server.go"
 RSM = "kvraft1/rsm/rsm.go"
 POINTERS = [Edit(SERVER, "Submit(*args)", "Submit(args)"), Edit(SERVER, "DoOp(request any) any {", FOLLOW_POINTERS)]
 SLICES = [Edit(RSM, "type Op struct {", "type Op struct {\n\tPath []int"), Edit(RSM, "Op{rand.", "Op{[]int{1}, rand.")]
+MAPS = [
+    Edit(RSM, "type Op struct {", "type Op struct {\n\tTags map[string]int"),
+    Edit(RSM, "Op{rand.", 'Op{map[string]int{"a": 1}, rand.'),
+]
 POLLS = [Edit("raft/election.go", "time.Sleep(left)", "time.Sleep(min(left, 30*time.Microsecond))")]
 RACE = [
     Edit(SERVER, "import (", 'import (\n\t"sync"\n\t"time"\n'),
@@ -89,6 +93,7 @@ SHARDS = "shards-join-leave --traces none"
 HABITS = [
     Habit("pointers in commands", "go2026", Side([], LOG), Side(POINTERS, LOG), 1.6),
     Habit("slices in commands", "go2026", Side([], LOG), Side(SLICES, LOG), 1.6),
+    Habit("maps in commands", "go2026", Side([], LOG), Side(MAPS, LOG), 2.0),
     Habit("sleeps of 30 µs", "go", Side([], SHARDS), Side(POLLS, SHARDS), 2.5),
     Habit("the trace of a slow run", "go2026", Side(RACE, "kv-speed --traces none"), Side(RACE, "kv-speed"), 1.25),
 ]

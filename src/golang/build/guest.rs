@@ -49,6 +49,7 @@ const FILES: &[(&str, &str)] = embed![
     "raftlab/gob/encoder.go",
     "raftlab/gob/gob.go",
     "raftlab/gob/host_wasm.go",
+    "raftlab/gob/maps.go",
     "raftlab/gob/match.go",
     "raftlab/gob/memo.go",
     "raftlab/gob/read.go",

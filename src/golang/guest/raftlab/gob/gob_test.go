@@ -209,6 +209,61 @@ func TestCacheNoticesEachChangeBehindAPointer(t *testing.T) {
 	}
 }
 
+// The order of a map's entries is random, so this compares what the original decodes.
+func TestCacheNoticesEachChangeOfAMap(t *testing.T) {
+	type Maps struct {
+		Lists map[int][]string
+		Set   map[int]bool
+		Texts map[string]string
+		Large map[int][LargestInMap/8 + 1]int
+	}
+	r, log := seeded(3), []Maps{}
+	encodeBoth(t, 0, log)
+	for step := range *seeds / 8 {
+		fresh := Maps{map[int][]string{0: {"a"}}, make(map[int]bool, r.Intn(20)), map[string]string{}, nil}
+		for key := range []int{0, 1, 8, 9, 14, 30}[r.Intn(6)] {
+			fresh.Set[key] = false
+		}
+		if step%200 == 0 {
+			for key := range 1000 {
+				fresh.Set[key] = false
+			}
+			fresh.Large = map[int][LargestInMap/8 + 1]int{0: {}}
+			runtime.GC()
+		}
+		log = append(log[r.Intn(len(log)/10+1):], fresh)
+		old := log[r.Intn(len(log))]
+		switch key := r.Intn(len(old.Set) + 1); r.Intn(8) {
+		case 0:
+			old.Lists[0][0] = fmt.Sprint(step)
+		case 1:
+			// The number of entries stays, and the map may grow in between.
+			old.Set[-step] = false
+			delete(old.Set, key)
+		case 2:
+			old.Set[key] = true
+		case 3:
+			clear(old.Set)
+		case 4:
+			old.Texts["k"] = fmt.Sprint(step % 10)
+		case 5:
+			delete(old.Set, key)
+		case 6:
+			if old.Large != nil {
+				old.Large[0] = [LargestInMap/8 + 1]int{step}
+			}
+		}
+		var stream bytes.Buffer
+		var decoded []Maps
+		if NewEncoder(&stream).Encode(log) != nil || original.NewDecoder(&stream).Decode(&decoded) != nil {
+			t.Fatalf("step %d: the log does not arrive", step)
+		}
+		if !reflect.DeepEqual(decoded, log) {
+			t.Fatalf("step %d: the cache has missed a change", step)
+		}
+	}
+}
+
 func TestCommandsWithPointersAreEncodedOnce(t *testing.T) {
 	type Pointing Entry
 	written, log := 0, []Pointing{}
@@ -221,11 +276,11 @@ func TestCommandsWithPointersAreEncodedOnce(t *testing.T) {
 	}
 	const saves = 300
 	for step := range saves {
-		log = append(log, Pointing{step, []any{&Op{"k", step}, []byte{1}, []string{"a"}}[step%3]})
+		log = append(log, Pointing{step, []any{&Op{"k", step}, []byte{1}, []string{"a"}, Change{Groups: map[int][]string{1: {"a"}}}}[step%4]})
 		encodeBoth(t, step, log)
 	}
 	// Each save has a new element, and those that define the types of its stream.
-	if written > 5*saves {
+	if written > 6*saves {
 		t.Fatalf("%d saves have written %d elements", saves, written)
 	}
 }

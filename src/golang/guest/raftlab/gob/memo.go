@@ -17,7 +17,7 @@ const worthwhile = 4
 type dependencies uint64
 
 // uncached is the dependency that no stream meets. It marks elements whose changes the cache cannot see, because they
-// have a map or encode themselves, and elements whose encoding contains a definition.
+// have a huge map or encode themselves, and elements whose encoding contains a definition.
 const uncached dependencies = 1 << 63
 
 var nextDependency dependencies = 1

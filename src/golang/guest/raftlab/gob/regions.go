@@ -6,7 +6,7 @@ import (
 	"unsafe"
 )
 
-// An element with a pointer or a slice can change without a change of its own memory. So the cache also keeps a copy of
+// An element with a pointer, a slice or a map can change without a change of its own memory. So the cache also keeps a copy of
 // the memory that the element points to, and compares that before it reuses the encoding.
 
 // region is memory that the encoding of an element has used. `golang/memory.rs` reads this layout.

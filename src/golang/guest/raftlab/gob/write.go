@@ -206,14 +206,18 @@ func (enc *Encoder) appendElements(to []byte, element *coder, first unsafe.Point
 
 func mapWriter(kind reflect.Type, keyCoder, valueCoder *coder) writer {
 	tables, keys, values := valuesOf(kind), valuesOf(kind.Key()), valuesOf(kind.Elem())
+	memory := mapMemoryOf(kind)
 	return func(enc *Encoder, to []byte, at unsafe.Pointer, delta uint64) []byte {
-		if *(*unsafe.Pointer)(at) == nil && delta != 0 {
+		header := *(*unsafe.Pointer)(at)
+		if header == nil && delta != 0 {
 			return to
 		}
-		reads(*(*unsafe.Pointer)(at), 1)
+		enc.reads(header, 1)
 		table := tables.at(at)
 		to = appendUint(begin(to, delta), uint64(table.Len()))
-		enc.needs |= uncached
+		if enc.filled != nil && !memory.keep(enc, header) {
+			enc.needs |= uncached
+		}
 		if table.Len() == 0 {
 			return to
 		}

@@ -101,7 +101,7 @@ func (all *listing) add(p place) {
 		all.add(p.elements(fmt.Sprint("[", p.kind.Elem().Size())))
 	case sort == reflect.Array:
 		all.add(p.elements(fmt.Sprint("#", p.kind.Elem().Size(), ",", p.kind.Len())))
-	case sort == reflect.Map && isInteger(p.kind.Key()) && p.kind.Elem().Size() <= largestInMap:
+	case sort == reflect.Map && isInteger(p.kind.Key()) && p.kind.Elem().Size() <= gob.LargestInMap:
 		all.add(p.elements(mapStep(p.kind)))
 	}
 }

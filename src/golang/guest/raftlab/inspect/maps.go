@@ -3,23 +3,13 @@ package inspect
 import (
 	"fmt"
 	"reflect"
-	"unsafe"
 
 	"guest/raftlab/gob"
 )
 
-// largestInMap is the size of the largest elements that Go stores in a map itself.
-const largestInMap = 128
-
-// mapType is the beginning of the runtime's description of a map, in all supported versions.
-type mapType struct {
-	_                [6]uintptr
-	key, elem, group unsafe.Pointer
-}
-
 // mapStep describes a group of eight slots, as `inspect/maps.rs` reads it. Until Go 1.23, these are buckets.
 func mapStep(kind reflect.Type) string {
-	group := gob.TypeAt((*mapType)(gob.Address(kind)).group)
+	group := gob.GroupOf(kind)
 	form, slots := "g", group.Field(1)
 	if group.Field(0).Type.Kind() == reflect.Array {
 		form = "b"
