@@ -26,6 +26,9 @@ pub(super) fn run(args: &ProblemsArgs, own: Own<'_>) -> Result<Exit, Failed> {
         None if is_in_go => Terms::go(&[]),
         None => Terms::Rust,
     };
+    if problems.follows_reference_raft {
+        output::say("The last command had --reference-raft, so this leaves out the problems with your own Raft.");
+    }
     let all = problems.all();
     let Some(last) = all.last() else {
         output::say("No problem is open.");

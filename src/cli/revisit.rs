@@ -32,7 +32,8 @@ impl<'a> Answers<'a> {
     /// Says what has become of a run, if a problem was reported with it.
     pub(super) fn add_run(&mut self, human: &Human, tracker: &Tracker, result: &RunResult) {
         for (changed, repetition) in self.revisit.answers(self.plan, tracker, result) {
-            if changed.has_passed_before && repetition != Repetition::FailsAlike {
+            let lacks_problem = matches!(repetition, Repetition::Passes | Repetition::FailsOtherwise);
+            if changed.has_passed_before && lacks_problem {
                 self.unsaid.push(changed);
             } else {
                 say(human, &repetition_line(&changed, repetition, &result.wording.terms));

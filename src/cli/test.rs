@@ -509,7 +509,8 @@ impl Listener for Reporter<'_> {
         let (answers, phase) = (self.answers.as_mut()?, self.phase?);
         let (locations, interrupted) = (&mut self.early.lines.found, &*self.campaign.interrupted);
         let findings = &mut Findings { summary: &self.heard, locations, interrupted };
-        let request = self.human.explaining(|| answers.request(&self.human, phase, &mut self.tracker, findings, spent));
+        let ask = || answers.request(&self.human, phase, &mut self.tracker, findings, spent);
+        let request = self.human.doing("going back to earlier problems", ask);
         self.expects(self.outlook);
         request
     }

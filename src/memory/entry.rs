@@ -8,7 +8,7 @@ use super::checks::{DETERMINISM, unread_variables};
 use super::code::Code;
 use super::edits::Edit;
 use super::sighting::{Evidence, Example, Rate, Sighting, run_key};
-use crate::base::{OrderBy as _, Seed};
+use crate::base::{Instant, OrderBy as _, Seed};
 use crate::diagnosis::Problem;
 use crate::oracle::SAMPLED_RULES;
 use crate::runner::internal::{Diagnosis, Finding, ProblemId, Summary};
@@ -318,8 +318,18 @@ impl Entry {
 
     /// Returns whether a finding without a diagnosis can be this problem, wherever its code is now.
     pub(crate) fn can_be(&self, found: &Finding) -> bool {
-        let is_alike = |entry: &Entry| entry.findings.iter().any(|own| ProblemId::of(found).can_be(ProblemId::of(own)));
+        self.sightings.iter().any(|sighting| self.can_be_in(sighting, found))
+    }
+
+    /// The same, for a finding in the test of one sighting.
+    pub(super) fn can_be_in(&self, sighting: &Sighting, found: &Finding) -> bool {
+        let is_alike = |entry: &Entry| ProblemId::of(found).can_be(ProblemId::of(entry.finding_of(sighting)));
         is_alike(self) || self.if_moved().any(|moved| is_alike(&moved))
+    }
+
+    /// Returns the instant that the example of a sighting must reach before it says anything about a fix.
+    pub(super) fn instant_in(&self, sighting: &Sighting) -> Instant {
+        self.finding_of(sighting).at.unwrap_or_default().min(sighting.latest)
     }
 
     /// Returns the sightings whose runs can confirm a fix. Only the reported run has been diagnosed, so the others can

@@ -66,6 +66,9 @@ pub(super) struct Evidence {
     pub(super) has_example: bool,
     /// Whether a run has had a finding that can be this problem, or can hide it.
     pub(super) is_ambiguous: bool,
+    /// Whether a known edit has followed that program.
+    #[serde(default)]
+    is_edited: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -121,6 +124,7 @@ impl Sighting {
     pub(super) fn carry_passes(&mut self, earlier: usize) {
         let passed = std::mem::take(&mut self.evidence.passed);
         self.passed_before.extend(passed.into_iter().map(|key| (key, earlier)));
+        self.evidence.is_edited = true;
         // The problem may have been back.
         if self.evidence.is_ambiguous {
             self.passed_before.clear();
@@ -142,8 +146,13 @@ impl Sighting {
 
     pub(super) fn evidence_mut(&mut self, code: &Code) -> &mut Evidence {
         if self.evidence_of(code).is_none() {
+            // Something that raftlab does not read has changed, such as a library. That may have removed the fix.
+            if !self.evidence.is_edited {
+                self.passed_before.clear();
+            }
             self.evidence = Evidence { program: code.program_of(&self.test).to_owned(), ..Evidence::default() };
         }
+        self.evidence.is_edited = false;
         &mut self.evidence
     }
 

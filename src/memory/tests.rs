@@ -1,10 +1,11 @@
 //! Campaigns of one test with invented results.
 
+use std::sync::Arc;
 use std::time::Duration;
 
-use super::{Change, Checks, Code, Record, Tracker};
+use super::{Change, Checks, Code, Record, Repetition, Tracker};
 use crate::base::{Instant, Seed};
-use crate::lab::{Edition, Lab, Wording};
+use crate::lab::{Edition, Lab, TestInfo, Wording};
 use crate::oracle::{REPLICA_STATE, RuleSet, WRONG_STEP};
 use crate::runner::internal::{Diagnosis, Finding, Mode, Outcome, Run, RunResult, Summary};
 
@@ -39,36 +40,41 @@ const WRONG: Campaign = Campaign {
 const REPAIRED: Campaign = Campaign { program: "b", vote: "right", ..WRONG };
 
 impl Campaign {
-    /// Returns the changes of the earlier problems, and then those of its own.
-    fn play(self, record: &mut Record, iterations: impl IntoIterator<Item = u64>, failing: &[u64]) -> Vec<Change> {
-        let test = Lab::course(Edition::To2023).tests().next().expect("there are tests").info.clone();
+    fn tracker(self, record: &mut Record) -> Tracker {
+        let path = first_test().path();
         let mut code = Code::default();
-        code.programs.insert(test.path(), self.program.to_owned());
+        code.programs.insert(path.clone(), self.program.to_owned());
         code.add_function("a.go", "vote", self.vote);
         code.add_function("b.go", "grant", self.grant);
-        code.tests.insert(test.path(), self.test.to_owned());
+        code.tests.insert(path, self.test.to_owned());
         record.reopen(&code);
         let checks = Checks { rules: RuleSet::ALL, mode: Mode::Check, repeats_all_runs: false };
-        let mut tracker = Tracker::new(record.clone(), code.clone(), checks, Seed(self.seed));
-        let mut summary = Summary::new(Seed(self.seed), std::iter::once((test.clone(), None)));
+        Tracker::new(record.clone(), code, checks, Seed(self.seed))
+    }
+
+    fn finding(self) -> Finding {
+        Finding { at: Some(Instant::from_millis(5)), ..Finding::new(self.rule, vec![]) }
+    }
+
+    fn result(self, iteration: u64, fails: bool) -> RunResult {
+        let test = first_test();
+        let seed = test.seed_of_run(Seed(self.seed), iteration);
+        let outcome = if fails { Outcome::Failed(self.finding()) } else { Outcome::Passed };
+        let mut run = Run { checks_met: Some(!fails), ..Run::without_end(outcome) };
+        if self.is_sampled {
+            run.judged.note_sample(self.rule);
+        }
+        RunResult { test, iteration, seed, run, cpu: Duration::ZERO, trace: None, wording: Wording::default() }
+    }
+
+    /// Returns the changes of the earlier problems, and then those of its own.
+    fn play(self, record: &mut Record, iterations: impl IntoIterator<Item = u64>, failing: &[u64]) -> Vec<Change> {
+        let mut tracker = self.tracker(record);
+        let code = tracker.code().clone();
+        let mut summary = Summary::new(Seed(self.seed), std::iter::once((first_test(), None)));
         for iteration in iterations {
-            let seed = test.seed_of_run(Seed(self.seed), iteration);
-            let finding = Finding { at: Some(Instant::from_millis(5)), ..Finding::new(self.rule, vec![]) };
-            summary.locations.add_diagnosis(seed, &finding, self.diagnosis());
-            let outcome = if failing.contains(&iteration) { Outcome::Failed(finding) } else { Outcome::Passed };
-            let mut run = Run { checks_met: Some(outcome.passed()), ..Run::without_end(outcome) };
-            if self.is_sampled {
-                run.judged.note_sample(self.rule);
-            }
-            let result = RunResult {
-                test: test.clone(),
-                iteration,
-                seed,
-                run,
-                cpu: Duration::ZERO,
-                trace: None,
-                wording: Wording::default(),
-            };
+            let result = self.result(iteration, failing.contains(&iteration));
+            summary.locations.add_diagnosis(result.seed, &self.finding(), self.diagnosis());
             summary.add(&result);
             tracker.add(&result);
         }
@@ -92,6 +98,10 @@ impl Campaign {
         self.play(&mut record, 1..=30, &[7, 12, 30]);
         record
     }
+}
+
+fn first_test() -> Arc<TestInfo> {
+    Lab::course(Edition::To2023).tests().next().expect("there are tests").info.clone()
 }
 
 fn open(record: &Record) -> usize {
@@ -184,6 +194,14 @@ fn runs_only_add_up_over_edits_that_are_known() {
     let edited = Campaign { program: "c", grant: "more", ..WRONG };
     assert_eq!(edited.play(&mut record, [51], &[]), [Change::Unconfirmed { runs: 1, needed: 99 }]);
 
+    // A library changes after an edit, which may remove the fix.
+    let mut record = WRONG.rare();
+    REPAIRED.play(&mut record, 31..=50, &[]);
+    let edited = Campaign { program: "c", grant: "more", ..REPAIRED };
+    assert_eq!(edited.play(&mut record, [51], &[]), [Change::Unconfirmed { runs: 21, needed: 33 }]);
+    let other_library = Campaign { program: "d", ..edited };
+    assert_eq!(other_library.play(&mut record, [52], &[]), [Change::Unconfirmed { runs: 1, needed: 33 }]);
+
     // Release 0.1.6 has stored no edits.
     let mut record = WRONG.rare();
     record.problems[0].edits = None;
@@ -248,6 +266,18 @@ fn two_commands_at_once_lose_nothing_in_either_order() {
             assert_eq!(Vec::from_iter(open.map(|entry| &entry.name.finding.rule)), [rule]);
         }
     }
+}
+
+#[test]
+fn repeated_run_only_lacks_a_problem_if_it_gets_far_enough() {
+    let answer = |campaign: Campaign, result: &RunResult| campaign.tracker(&mut WRONG.rare()).repetition(0, result);
+    assert_eq!(answer(REPAIRED, &REPAIRED.result(7, false)), Some(Repetition::Passes));
+    assert_eq!(answer(WRONG, &WRONG.result(7, false)), None);
+    assert_eq!(answer(REPAIRED, &REPAIRED.result(7, true)), Some(Repetition::FailsAlike));
+    let mut other_failure = Campaign { rule: "index", ..REPAIRED }.result(7, true);
+    assert_eq!(answer(REPAIRED, &other_failure), Some(Repetition::EndsEarly));
+    other_failure.run.figures.virtual_time = Duration::from_secs(1);
+    assert_eq!(answer(REPAIRED, &other_failure), Some(Repetition::FailsOtherwise));
 }
 
 #[test]

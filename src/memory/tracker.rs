@@ -45,13 +45,15 @@ pub(crate) enum Change {
     New,
 }
 
-/// What has become of the reported run of a problem.
+/// What has become of a run that has shown a problem.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Repetition {
     Passes,
     /// It breaks the same rule or check. Only its diagnosis can tell whether the cause is the same.
     FailsAlike,
     FailsOtherwise,
+    /// It has ended, or has come to a standstill, before the problem could appear.
+    EndsEarly,
 }
 
 /// A problem under the name that the student knows.
@@ -163,12 +165,8 @@ impl Tracker {
             tally.played += 1;
             let sighting = &entry.sightings[place];
             let finding = entry.finding_of(sighting);
-            let can_show = |entry: &Entry| {
-                let own = ProblemId::of(entry.finding_of(sighting));
-                result.run.findings().any(|found| ProblemId::of(found).can_be(own))
-            };
             let is_example = run_key(result.seed) == run_key(sighting.example.seed);
-            if can_show(entry) || entry.if_moved().any(|moved| can_show(&moved)) {
+            if result.run.findings().any(|found| entry.can_be_in(sighting, found)) {
                 if tally.suspect.is_none() || place == 0 && is_example {
                     tally.suspect = Some(result.clone());
                 }
@@ -181,7 +179,7 @@ impl Tracker {
                 continue;
             }
             tally.judged += u64::from(has_reached);
-            let is_short = !result.run.has_reached(finding.at.unwrap_or_default().min(sighting.latest));
+            let is_short = !result.run.has_reached(entry.instant_in(sighting));
             tally.is_example_short |= place == 0 && is_example && is_short;
             let passes = sighting.passes(&self.code);
             let counts = has_reached
@@ -202,8 +200,13 @@ impl Tracker {
             return Some(Repetition::FailsAlike);
         }
         let sighting = entry.sightings.iter().find(|sighting| sighting.test == result.test.path())?;
-        let is_judged = self.checks.have_judged(result, entry.finding_of(sighting), entry.unread.as_deref());
-        if !is_judged || entry.is_in(&self.code) {
+        if entry.is_in(&self.code) {
+            return None;
+        }
+        if !result.run.has_reached(entry.instant_in(sighting)) {
+            return Some(Repetition::EndsEarly);
+        }
+        if !self.checks.have_judged(result, entry.finding_of(sighting), entry.unread.as_deref()) {
             return None;
         }
         Some(if result.run.outcome.passed() { Repetition::Passes } else { Repetition::FailsOtherwise })

@@ -9,7 +9,7 @@ use super::plain::{clipped, line};
 use super::units::count;
 use super::wrap::{terminal_width, wrap};
 use crate::fact::internal::Fact;
-use crate::runner::internal::{Diagnosis, RunResult, Summary};
+use crate::runner::internal::{Diagnosis, Finding, RunResult, Summary};
 
 /// The column at which the name of a test begins.
 const INDENT: usize = 8;
@@ -71,7 +71,9 @@ pub(super) fn result_line(result: &RunResult, summary: &Summary, has_new_failure
         _ => line += &format!(" in run {iteration}"),
     }
     if run.checks_met == Some(true) && !run.outcome.passed() {
-        line += if result.seed.is_of_slow_machine() { ", with an error on a slow machine" } else { ", with an error" };
+        // A run of the slow machine also has the errors of the normal one.
+        let needs_slow_machine = run.outcome.finding().is_some_and(Finding::is_of_slow_machine);
+        line += if needs_slow_machine { ", with an error on a slow machine" } else { ", with an error" };
     }
     Some(line + cache_mark(sums.cached == sums.played))
 }

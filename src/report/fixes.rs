@@ -70,14 +70,13 @@ pub(crate) fn folded_lines(all: &[Changed], terms: &Terms) -> Vec<String> {
     groups.into_iter().filter_map(line).collect()
 }
 
-/// Says what has become of the reported run of a problem.
+/// Says what has become of a run that has shown a problem. That is not the reported one if the check lacks its test.
 pub(crate) fn repetition_line(changed: &Changed, repetition: Repetition, terms: &Terms) -> String {
     let (label, reason) = match repetition {
-        Repetition::Passes => ("Passes now:".green(), "its reported run; more runs must confirm a fix"),
-        Repetition::FailsAlike => ("Fails again:".red(), "its reported run"),
-        Repetition::FailsOtherwise => {
-            ("Fails differently:".yellow(), "its reported run lacks it, but has another error")
-        }
+        Repetition::Passes => ("Passes now:".green(), "a run that had it; more runs must confirm a fix"),
+        Repetition::FailsAlike => ("Fails again:".red(), "a run that had it"),
+        Repetition::FailsOtherwise => ("Fails differently:".yellow(), "a run that had it now has another error"),
+        Repetition::EndsEarly => ("Unclear:".yellow(), "a run that had it now fails, perhaps before that point"),
     };
     format!("{} {} ({reason})", label.bold(), full_name(&changed.name, terms))
 }
@@ -122,4 +121,29 @@ pub(crate) fn fixes_text(folder: Option<&Path>, verdict: &Verdict<'_>) -> String
     let lines: String = filled.map(|(label, names)| format!("  {label}: {}\n", some_of(names, NAMED))).collect();
     let since = folder.map_or_else(|| "the last command".to_owned(), |folder| folder.display().to_string());
     if lines.is_empty() { lines } else { format!("since {since}:\n{lines}") }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::memory::Name;
+    use crate::runner::internal::{Diagnosis, Finding};
+
+    fn changed(change: Change) -> Changed {
+        let name = Name::new(Finding::new("heartbeat rate", vec![]), Diagnosis::UNKNOWN);
+        Changed { name, change: Some(change), is_edited: false, has_passed_before: true, test: "3A/a".to_owned() }
+    }
+
+    #[test]
+    fn equal_answers_share_a_line_and_a_single_one_keeps_its_reason() {
+        let mut all = vec![changed(Change::Unconfirmed { runs: 1, needed: 9 }); FOLDED + 2];
+        all.insert(1, changed(Change::Fixed { runs: 7 }));
+        let lines = Vec::from_iter(folded_lines(&all, &Terms::Rust).iter().map(strip_ansi_escapes::strip_str));
+        let names = ["too many heartbeats"; FOLDED].join("; ");
+        let fixed = "Fixed: too many heartbeats (not in 7 new runs)";
+        assert_eq!(lines, [&format!("Not seen: {names}; and 2 more"), fixed]);
+        let still_passing = still_passing_line(&all[..FOLDED], &Terms::Rust).map(strip_ansi_escapes::strip_str);
+        assert_eq!(still_passing, Some(format!("Not back: {names}")));
+        assert_eq!(still_passing_line(&[], &Terms::Rust), None);
+    }
 }

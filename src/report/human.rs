@@ -127,12 +127,15 @@ impl Human {
         let Some(mut check) = self.check() else { return };
         change(&mut check);
         if !self.progress.is_hidden() {
-            self.progress.set_message(check.line());
+            self.progress.set_message(check.line(self.progress.elapsed()));
         }
     }
 
     pub(crate) fn expect(&self, outlook: Outlook) {
-        self.change_progress(|progress| progress.outlook = outlook);
+        self.change_progress(|progress| {
+            progress.outlook = outlook;
+            progress.estimated_at = self.progress.elapsed();
+        });
     }
 
     /// Returns how long the whole check will probably have taken.
@@ -146,9 +149,14 @@ impl Human {
 
     /// Shows that a check is explaining a failure, until this work is done.
     pub(crate) fn explaining<T>(&self, work: impl FnOnce() -> T) -> T {
-        self.change_progress(|progress| progress.is_explaining = true);
+        self.doing("explaining a failure", work)
+    }
+
+    /// The same for any other work.
+    pub(crate) fn doing<T>(&self, what: &'static str, work: impl FnOnce() -> T) -> T {
+        self.change_progress(|progress| progress.own_work = Some(what));
         let result = work();
-        self.change_progress(|progress| progress.is_explaining = false);
+        self.change_progress(|progress| progress.own_work = None);
         result
     }
 
@@ -233,7 +241,7 @@ impl Human {
         let planned = self.progress.length().map(|runs| format!(" of {runs}")).unwrap_or_default();
         let (played, elapsed) = (self.progress.position(), self.progress.elapsed().as_secs());
         let state = match self.check() {
-            Some(check) => check.line(),
+            Some(check) => check.line(self.progress.elapsed()),
             None => format!("{played}{planned} runs, {} with errors", self.failed),
         };
         self.line(&format!("after {elapsed} s: {state}"));
@@ -257,6 +265,8 @@ impl Human {
 
     /// Redraws the progress bar.
     pub fn tick(&self) {
+        // The time that is left changes, too.
+        self.change_progress(|_| {});
         self.progress.tick();
         self.log_progress();
     }
@@ -330,14 +340,19 @@ fn pace(played: u64, before: u64, elapsed: Duration) -> String {
     }
 }
 
-/// Shows whole runs per second, because fractions would only flicker. Slow runs show their time instead.
 fn show_rate(state: &ProgressState, text: &mut dyn fmt::Write) {
-    let rate = state.per_sec();
     // Writing to a string cannot fail.
+    let _ = text.write_str(&rate_text(state.per_sec()));
+}
+
+/// Shows whole runs per second, because fractions would only flicker. Slow runs show their time instead.
+fn rate_text(rate: f64) -> String {
     if rate >= 1.0 {
-        let _ = write!(text, ", {rate:.0} runs/s");
+        format!(", {rate:.0} runs/s")
     } else if rate > 0.0 {
-        let _ = write!(text, ", {:.0} s per run", 1.0 / rate);
+        format!(", {:.0} s per run", 1.0 / rate)
+    } else {
+        String::new()
     }
 }
 
@@ -425,4 +440,12 @@ fn coloured_verdict(summary: &Summary, time: &str) -> String {
         text.push_str(&format!(" {}", format!("({note})").yellow()));
     }
     text
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn slow_runs_show_their_time() {
+        assert_eq!([12.4, 0.05, 0.0].map(super::rate_text), [", 12 runs/s", ", 20 s per run", ""]);
+    }
 }

@@ -11,6 +11,9 @@ use super::units::count;
 use crate::lab::TestInfo;
 use crate::runner::internal::{Activity, Outlook, Summary};
 
+/// An estimate is withdrawn once it is this much overdue.
+const PATIENCE: Duration = Duration::from_secs(2);
+
 /// What a check is doing, and how long it will take.
 #[derive(Default)]
 pub(super) struct CheckProgress {
@@ -20,8 +23,11 @@ pub(super) struct CheckProgress {
     played: u64,
     failed: u64,
     pub(super) outlook: Outlook,
+    /// The time that the check had taken when it made that estimate.
+    pub(super) estimated_at: Duration,
     pub(super) activities: Vec<Activity>,
-    pub(super) is_explaining: bool,
+    /// What the check itself is doing, while its workers may be idle.
+    pub(super) own_work: Option<&'static str>,
 }
 
 impl CheckProgress {
@@ -36,10 +42,17 @@ impl CheckProgress {
     }
 
     /// A narrow terminal cuts the line, so the least important part comes last.
-    pub(super) fn line(&self) -> String {
-        let time = match self.outlook.until_verdict {
-            Some(time) => format!("verdict in about {}", rough(time)),
-            None => format!("about {} left", rough(self.outlook.in_all)),
+    pub(super) fn line(&self, elapsed: Duration) -> String {
+        let age = elapsed.saturating_sub(self.estimated_at);
+        // Nobody knows how long a run takes that may hang.
+        let rest_of = |time: Duration| (age < time + PATIENCE).then(|| rough(time.saturating_sub(age)));
+        let time = match self.outlook.until_verdict.map(rest_of) {
+            Some(Some(time)) => format!("verdict in about {time}"),
+            Some(None) => "verdict later than expected".to_owned(),
+            None => match rest_of(self.outlook.in_all) {
+                Some(time) => format!("about {time} left"),
+                None => "taking longer than expected".to_owned(),
+            },
         };
         let mut parts = vec![match self.tests.iter().filter(|test| test.is_of_course()).count() {
             0 => time,
@@ -55,8 +68,8 @@ impl CheckProgress {
     }
 
     fn work(&self) -> Option<String> {
-        if self.is_explaining {
-            return Some("explaining a failure".to_owned());
+        if let Some(work) = self.own_work {
+            return Some(work.to_owned());
         }
         let mut running = Vec::new();
         for activity in &self.activities {
@@ -97,11 +110,13 @@ mod tests {
         let mut progress = CheckProgress { outlook, activities, ..CheckProgress::new(&summary) };
         progress.count(&summary);
         let expected = "1 of 3 course tests, verdict in about 25 s; running TestReElection2A and 1 more; 1 run";
-        assert_eq!(progress.line(), expected);
+        assert_eq!(progress.line(Duration::ZERO), expected);
+        assert!(progress.line(Duration::from_secs(18)).contains(", verdict in about 4 s; "));
+        assert!(progress.line(Duration::from_secs(30)).contains(", verdict later than expected; "));
         progress.outlook.until_verdict = None;
         progress.activities.push(Activity::Compiling(2));
-        assert_eq!(progress.line(), "1 of 3 course tests, about 3 min left; compiling for 2A; 1 run");
-        progress.is_explaining = true;
-        assert!(progress.line().contains("; explaining a failure; "));
+        assert_eq!(progress.line(Duration::ZERO), "1 of 3 course tests, about 3 min left; compiling for 2A; 1 run");
+        progress.own_work = Some("explaining a failure");
+        assert!(progress.line(Duration::from_secs(200)).contains("longer than expected; explaining a failure; "));
     }
 }

@@ -62,6 +62,7 @@ fn new_failure_is_shown_before_old_problems_are_settled() {
         &ended,
         &["FAILED TestPersist13C", "out of range", "course tests passed", "Fixed: too many heartbeats"],
     );
+    ended.says(1, &["Fails differently: state that is not saved"]);
 }
 
 #[test]
@@ -108,6 +109,7 @@ fn progress_says_how_far_the_check_is() {
     script.envs([("TERM", "xterm"), ("SHELL", "/bin/sh"), ("NO_COLOR", "1")]).envs(common::QUICK_COMPILER);
     script.env("XDG_CACHE_HOME", common::go_cache());
     let ended = common::run(script);
+    solution.line("problems").says(0, &["No problem is open."]);
     let progress =
         regex::Regex::new(r"\d of 2 course tests, (verdict in )?about \d+ (s|min)( left)?; running Test\w+3C");
     assert!(progress.expect("it is a pattern").is_match(ended.text()), "{}", ended.text());

@@ -13,6 +13,9 @@ use crate::report::units::count;
 use crate::runner::internal::ProblemId;
 use crate::verdict::{Status, Verdict};
 
+/// Maximum number of reasons below the headline.
+const REASONS: usize = 3;
+
 /// A title, and the names of what it applies to.
 pub(super) type List = (String, Vec<String>);
 
@@ -32,8 +35,8 @@ impl GateChanges<'_> {
         line(&self.comparison.names[0])
     }
 
-    /// Returns the headline, and at most so many reasons.
-    pub(super) fn rows(&self, verdict: &Verdict<'_>, most: usize) -> Vec<String> {
+    /// Returns the headline and its reasons.
+    pub(super) fn rows(&self, verdict: &Verdict<'_>) -> Vec<String> {
         let mut reasons = self.comparison.regressions();
         let Some(&(_, first)) = reasons.first() else { return vec![self.headline_of_pass(verdict)] };
         // A broken test usually has new problems and worse figures, too.
@@ -46,9 +49,9 @@ impl GateChanges<'_> {
             (false, false) => format!("The gate fails, because a figure is worse than with {old}:"),
         };
         let mut rows = vec![headline.red().bold().to_string()];
-        rows.extend(reasons.iter().take(most).map(|(test, row)| format!("  {}", self.reason(*test, row))));
-        if reasons.len() > most {
-            rows.push(format!("  and {} more; --verbose shows all", reasons.len() - most));
+        rows.extend(reasons.iter().take(REASONS).map(|(test, row)| format!("  {}", self.reason(*test, row))));
+        if reasons.len() > REASONS {
+            rows.push(format!("  and {} more; --verbose shows all", reasons.len() - REASONS));
         }
         rows
     }

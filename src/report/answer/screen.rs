@@ -76,7 +76,7 @@ impl Answer<'_> {
     /// Returns what comes before the first problem.
     fn top(&self) -> String {
         let mut top = match (self.gate, self.early_end) {
-            (Some(gate), _) => gate.rows(self.verdict, NAMED).iter().map(|row| wrap(row, self.page.width, 4)).collect(),
+            (Some(gate), _) => gate.rows(self.verdict).iter().map(|row| wrap(row, self.page.width, 4)).collect(),
             (None, Some(reason)) => vec![wrap(reason, self.page.width, 2)],
             (None, None) => self.outline.rows(self.summary, &self.verdict.problems, self.page.width),
         };

@@ -24,6 +24,9 @@ pub(crate) enum Phase {
 }
 
 impl Phase {
+    /// The only phase of a gate's search, which asks for all its runs, and is no check.
+    pub(crate) const OF_GATE: Phase = Phase::ReportedRuns;
+
     pub(super) const ORDER: [Phase; 7] = [
         Phase::ReportedRuns,
         Phase::FirstFailure,

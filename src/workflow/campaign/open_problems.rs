@@ -17,6 +17,8 @@ use crate::workflow::output;
 pub(crate) struct OpenProblems {
     pub(crate) last: Option<(StoredCampaign, Summary)>,
     record: Record,
+    /// Whether these are the problems on the reference Raft, only because the last campaign has used that.
+    pub(crate) follows_reference_raft: bool,
 }
 
 pub(crate) struct Numbered {
@@ -46,7 +48,8 @@ impl OpenProblems {
         let read = record_file(sources, name, has_reference_raft || had_reference_raft).read(&Code::default());
         // The last campaign can still be shown.
         let record = read.inspect_err(|error| output::warning(&format!("earlier problems are unknown: {error}")));
-        let problems = OpenProblems { last, record: record.ok().flatten().unwrap_or_default() };
+        let follows_reference_raft = had_reference_raft && !has_reference_raft;
+        let problems = OpenProblems { last, record: record.ok().flatten().unwrap_or_default(), follows_reference_raft };
         if problems.last.is_none() && problems.record.problems.is_empty() {
             return Err(Failed::usage(
                 "this solution has no results yet: run `raftlab check` first. To repeat a run without them, name a test and its --seed",

@@ -57,7 +57,7 @@ impl<'a> Runs<'a> {
 
 impl Listener for Runs<'_> {
     fn begins(&mut self, phase: Phase, _: &Summary) -> bool {
-        phase == Phase::ReportedRuns
+        phase == Phase::OF_GATE
     }
 
     fn request(&mut self, _: &Summary, spent: Work) -> Option<Request> {

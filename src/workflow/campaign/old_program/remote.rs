@@ -177,7 +177,7 @@ impl Listener for GateListener {
     }
 
     fn begins(&mut self, phase: Phase, _: &Summary) -> bool {
-        phase == Phase::ReportedRuns
+        phase == Phase::OF_GATE
     }
 
     fn request(&mut self, _: &Summary, spent: Work) -> Option<runner::Request> {
