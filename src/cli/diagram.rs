@@ -3,7 +3,6 @@
 use std::cell::RefCell;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, PoisonError, TryLockError};
 
@@ -162,7 +161,7 @@ impl Target {
         })?;
         let printed = output::print(format!("{}\n", path.display()).as_bytes());
         if self.out.is_none() && self.opens {
-            open(&path);
+            open_in_browser(&path);
         }
         printed
     }
@@ -177,16 +176,17 @@ fn write_new(name: &str, page: &str) -> io::Result<PathBuf> {
     Ok(path)
 }
 
-/// Opens a file in the browser. If that fails, the printed path is enough.
-fn open(path: &Path) {
-    let (program, arguments): (&str, &[&str]) = if cfg!(windows) {
-        ("cmd", &["/C", "start", ""])
-    } else if cfg!(target_os = "macos") {
-        ("open", &[])
-    } else {
-        ("xdg-open", &[])
+/// Opens a file in the browser, or says what to open.
+fn open_in_browser(path: &Path) {
+    let chosen = std::env::var("BROWSER").ok().filter(|browser| !browser.is_empty());
+    let is_opened = chosen.is_some_and(|browser| open::with_detached(path, browser).is_ok());
+    if is_opened || open::that_detached(path).is_ok() {
+        return;
+    }
+    // A browser on Windows finds the files of WSL below this name.
+    let place = match std::env::var("WSL_DISTRO_NAME") {
+        Ok(system) => format!(r"\\wsl.localhost\{system}{}", path.to_string_lossy().replace('/', "\\")),
+        Err(_) => "that file".to_owned(),
     };
-    let mut command = Command::new(program);
-    command.args(arguments).arg(path).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
-    let _ = command.spawn();
+    output::say(&format!("raftlab cannot start a browser. Open {place} in yours, or name its command in BROWSER."));
 }

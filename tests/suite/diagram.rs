@@ -190,6 +190,17 @@ mod command {
     }
 
     #[test]
+    #[cfg(target_os = "linux")]
+    fn starts_the_chosen_browser_or_says_what_to_open() {
+        let bench = Bench::new();
+        let view = format!("PATH=. TMPDIR=$PWD WSL_DISTRO_NAME=Ubuntu \"$PROGRAM\" view {TEST} --seed 1");
+        bench.shell(&format!("BROWSER= {view}")).says(0, &["cannot start a browser", r"\\wsl.localhost\Ubuntu\"]);
+        bench.write("browser", "#!/bin/sh\necho \"opened $1\" >pipe\n");
+        let line = format!("mkfifo pipe && chmod +x browser && BROWSER=./browser {view} && timeout 60 cat pipe >&2");
+        bench.shell(&line).says(0, &["opened /", ".html"]);
+    }
+
+    #[test]
     fn draws_the_same_page_for_the_same_run() {
         let bench = Bench::new();
         let [first, second] = ["a.html", "b.html"].map(|name| {
