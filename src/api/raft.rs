@@ -46,6 +46,20 @@ pub trait Raft {
         self.state()
     }
 
+    /// Calls `GetState` of a solution in Go, as a check of the course's tester does.
+    #[doc(hidden)]
+    fn call_get_state(&self) {}
+
+    /// Identifies the call of `GetState` that has not returned, if there is one.
+    #[doc(hidden)]
+    fn open_get_state(&self) -> Option<u64> {
+        None
+    }
+
+    /// Calls `Kill` of a solution in Go, as the course's tester does after a test. No rule hears what the server still does.
+    #[doc(hidden)]
+    fn clean_up(&self) {}
+
     /// Tells Raft that `snapshot` contains everything through `index`. Raft may discard the log up to this index.
     ///
     /// The service calls this while it receives messages from the apply channel. Anything that has to wait for that

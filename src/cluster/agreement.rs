@@ -170,8 +170,11 @@ impl Cluster {
             if pause < Duration::from_secs(1) {
                 pause *= 2;
             }
-            if start_term.is_some_and(|term| self.term_beyond(term)) {
-                return Ok(None);
+            if let Some(term) = start_term {
+                self.ask_all().await;
+                if self.term_beyond(term) {
+                    return Ok(None);
+                }
             }
         }
         let (count, command) = self.n_committed(index)?;

@@ -87,6 +87,8 @@ pub(crate) struct Concurrency {
     /// Whether the run ends if a server starts goroutines without a pause, and the server that has done so.
     pub(crate) ends_storms: Cell<bool>,
     pub(crate) storm: RefCell<Option<Observation>>,
+    /// The first call of `Kill` that has never returned.
+    pub(crate) hung_kill: RefCell<Option<Observation>>,
     /// Why the reading of a variable has become unconfirmed, by the name that [`Fact::Unconfirmed`] gives it.
     pub(crate) doubts: RefCell<std::collections::BTreeMap<String, Fact>>,
     probes: RefCell<Vec<Weak<dyn Probe>>>,

@@ -13,7 +13,50 @@ use crate::fact::internal::Fact;
 /// Number of times that `check_one_leader` looks for a leader.
 const ROUNDS: usize = 10;
 
+/// The first and the longest pause until the tester looks again whether `GetState` has returned.
+const FIRST_PAUSE: Duration = Duration::from_micros(100);
+const LONGEST_PAUSE: Duration = Duration::from_millis(10);
+
 impl Cluster {
+    /// Calls `GetState` of a server in Go, and waits until it has returned. The course's tester hangs if it never does.
+    async fn get_state(&self, server: ServerId) {
+        let open_call = || self.running(server).and_then(|running| running.raft.raft().open_get_state());
+        if self.settings.factory.predicts_go_test() {
+            self.ask(server, |raft| raft.call_get_state());
+        }
+        let Some(call) = open_call() else { return };
+        let mut pause = FIRST_PAUSE;
+        while open_call() == Some(call) {
+            self.sleep(pause).await;
+            pause = LONGEST_PAUSE.min(2 * pause);
+        }
+    }
+
+    /// Makes the calls with which the course's tester checks the leaders or the terms of the connected servers.
+    pub(crate) async fn ask_connected(&self) {
+        for server in self.connected_servers().collect::<Vec<_>>() {
+            self.get_state(server).await;
+        }
+    }
+
+    /// The same for its checks of all servers.
+    pub(crate) async fn ask_all(&self) {
+        for server in self.servers() {
+            self.get_state(server).await;
+        }
+    }
+
+    /// Like [`Cluster::any_leader`], with the calls of the course's tester.
+    pub(crate) async fn ask_for_leader(&self) -> Option<ServerId> {
+        for server in self.servers() {
+            self.get_state(server).await;
+            if self.state(server).is_some_and(|state| state.is_leader) {
+                return Some(server);
+            }
+        }
+        None
+    }
+
     /// Waits until a connected server is the leader, and returns it. If there are leaders in different terms, returns
     /// the one with the highest term. Looks at most ten times, every 450 to 549 ms.
     ///
@@ -25,6 +68,7 @@ impl Cluster {
         for _ in 0..ROUNDS {
             let pause = self.random(|random| random.millis(450..=549));
             self.sleep(pause).await;
+            self.ask_connected().await;
             let states = self.connected_states();
             terms.extend(states.iter().map(|(_, state)| state.term).max());
             if let Some(leader) = self.find_leader(&states)? {

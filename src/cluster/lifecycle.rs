@@ -176,6 +176,16 @@ impl Cluster {
         self.take_after_kill(running.life.incarnation, running.raft.raft().applied_after_kill());
     }
 
+    /// Kills the servers after a test, as the course's tester does. A solution in Go can panic or hang there.
+    pub(crate) fn clean_up(&self) {
+        for running in self.servers().filter_map(|server| self.running(server)) {
+            self.sim.enter(running.life.group, || {
+                let _scope = LogScope::enter(&self.trace, running.life.incarnation);
+                running.raft.raft().clean_up();
+            });
+        }
+    }
+
     /// Connects a server to all other connected servers.
     pub fn connect(&self, server: ServerId) {
         if !self.cut.is_connected(server) {

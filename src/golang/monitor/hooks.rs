@@ -8,7 +8,7 @@ use wasmtime::{Caller, Error, Linker, Result};
 
 use super::Monitor;
 use super::goroutine::Operation;
-use super::journal::TAKING;
+use super::journal::{KILLING, TAKING};
 use super::races::{ACQUIRES, FORGETS, RELEASES};
 use super::shadow::Kind;
 use super::stack::{Runtime, Stack};
@@ -98,6 +98,10 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
     ends_work(linker, "exit", Monitor::exit)?;
     tells(linker, "changed", changed)?;
     tells(linker, "mark", |monitor, stack| {
+        if stack.argument(0) == KILLING {
+            monitor.killer = Some(stack.goroutine);
+            return;
+        }
         if stack.argument(0) == TAKING {
             monitor.stalls.takes(stack.goroutine);
         }

@@ -47,6 +47,7 @@ const EXITING: u32 = 5;
 const STARTING: u32 = 6;
 const COMPACTING: u32 = 7;
 const IGNORING: u32 = 8;
+pub(super) const KILLING: u32 = 9;
 
 pub(in crate::golang) struct Journal {
     glass: Arc<Glass>,

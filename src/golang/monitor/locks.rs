@@ -177,12 +177,20 @@ impl Monitor {
     /// Describes the locks that will not be released, and who waits for them. This only explains a run that has failed
     /// anyway, because a wait for a channel might still end.
     pub(in crate::golang) fn deadlock(&self, now: Instant) -> Option<Found> {
+        self.stuck_locks(now).filter(|_| self.killed.is_none())
+    }
+
+    pub(in crate::golang) fn has_held_lock(&self) -> bool {
+        !self.locks.held.is_empty()
+    }
+
+    pub(super) fn stuck_locks(&self, now: Instant) -> Option<Found> {
         let is_wanted = |held: &&Held| self.goroutines.values().any(|goroutine| goroutine.wants == Some(held.lock));
         let mut stuck: Vec<&Held> =
             self.locks.held.iter().filter(is_wanted).filter(|held| self.is_stuck(held, now, &mut vec![])).collect();
         // The one that waits for no lock holds up the others.
         stuck.order_by_key(|held| self.goroutines.get(&held.goroutine).is_some_and(|holder| holder.wants.is_some()));
-        let first = stuck.first().filter(|_| self.killed.is_none())?;
+        let first = stuck.first()?;
         let line = self.goroutines.get(&first.goroutine).map_or(first.line, |holder| holder.wait.line);
         let holders = stuck.iter().take(WAITERS).map(|held| self.holder(held));
         let mut waiters: BTreeMap<(u32, LineId), usize> = BTreeMap::new();

@@ -84,6 +84,8 @@ pub(super) struct Monitor {
     /// When a request was last sent or handled.
     last_message: Instant,
     killed: Option<Instant>,
+    /// The goroutine that has called `Kill`.
+    killer: Option<Id>,
     goroutines: FxHashMap<Id, Goroutine>,
     last_id: Id,
     /// None if nobody wants to know about races.

@@ -134,10 +134,26 @@ impl Monitor {
         for line in lines {
             self.report(LOOP_AFTER_KILL, line, |place, function| Fact::RunsAfterKill { function, place, time });
         }
-        let of_tester = self.goroutines.values().filter(|goroutine| goroutine.origin == 0 && time >= LONGEST_KILL);
-        let mut waits = of_tester.map(|goroutine| goroutine.wait.line);
-        if let Some(line) = waits.find(|line| self.symbols.line(*line).function == "Kill") {
+        if let Some(line) = self.line_of_kill().filter(|_| time >= LONGEST_KILL) {
             self.report(BLOCKED_KILL, line, |place, _| Fact::KillWaits { place, time });
         }
+    }
+
+    pub(in crate::golang) fn is_in_kill(&self) -> bool {
+        self.line_of_kill().is_some()
+    }
+
+    /// Returns where `Kill` waits, unless it has returned.
+    fn line_of_kill(&self) -> Option<LineId> {
+        Some(self.goroutines.get(&self.killer?)?.wait.line)
+    }
+
+    /// Describes a `Kill` that has not returned by `now`. If it waits for a lock, the holder of that is the cause.
+    pub(in crate::golang) fn hung_kill(&self, now: Instant) -> Option<Found> {
+        let place = self.symbols.describe(self.line_of_kill()?).0;
+        let waits = Fact::KillWaits { place: place.clone(), time: now - self.killed? };
+        let mut found = self.stuck_locks(now).unwrap_or(Found { rule: "deadlock", place, evidence: vec![] });
+        found.evidence.push(waits);
+        Some(found)
     }
 }

@@ -49,6 +49,8 @@ pub(in crate::golang) struct Program {
     pub(super) code: Arc<Code>,
     /// Whether each server has its own package variables outside of raftlab, too.
     pub(super) has_processes: bool,
+    /// Whether `GetState` only locks and reads fields.
+    pub(super) is_get_state_plain: bool,
     /// A hash of its sources, whose text findings can quote, and of how its edition runs it.
     pub(super) fingerprint: Digest,
     /// Set for the plays that answer a question.
@@ -92,6 +94,7 @@ impl Program {
             part,
             snapshot_format: solution.year().and_then(Year::snapshot_format),
             has_processes: solution.has_processes(),
+            is_get_state_plain: super::questions::is_get_state_plain(&listing),
             name: compiled.module.clone(),
             glass: Arc::default(),
             listing: listing.clone(),

@@ -236,6 +236,11 @@ impl Mailbox {
         asks
     }
 
+    /// Returns whether all goroutines wait, and none of them for the end of a stall.
+    pub(super) fn is_at_rest(&self) -> bool {
+        self.wait.is_some() && self.monitor.stalls.since.is_none()
+    }
+
     /// Returns the term and the role that the memory shows, if they are further than an answer of `GetState`.
     pub(super) fn ahead_of(&self, answer: ServerState) -> Option<ServerState> {
         let leading = self.glass.layout.as_ref()?.leading.filter(|_| self.whereabouts.root != 0)?;

@@ -16,7 +16,7 @@ use wasmtime::{FrameInfo, Trap, WasmBacktrace};
 use super::clock::PROCESSORS;
 use super::death::{died, endless, missing_hook, stuck};
 use super::engine::Program;
-use super::frame::{Deed, Frame};
+use super::frame::{Deed, Frame, Kind};
 use super::guest::{Guest, Mailbox, Wait};
 use super::output::topic;
 use super::remote::Calls;
@@ -48,6 +48,9 @@ const AFTER_KILL: (Duration, usize) = (Duration::from_secs(2), 300);
 
 /// The same, if the tester waits for calls of `Submit`. The course allows them this long.
 const WITH_CALLS: (Duration, usize) = (Duration::from_secs(11), 5_000);
+
+/// The same, while `Kill` has not returned. This is longer than any call or timeout for which it can wait.
+const FOR_KILL: (Duration, usize) = (Duration::from_secs(12), 50_000);
 
 /// An instance of a program.
 pub(super) struct Instance {
@@ -213,8 +216,43 @@ impl Instance {
         }
         self.guest.open().monitor.find_survivors(now);
         self.reporter.report();
+        self.await_kill(now);
         if self.environment.shared::<Concurrency>().crash_ends_calls.get() {
             calls.end_all();
+        }
+    }
+
+    /// Lets a server run `Kill`, and nothing after it. Only a panic or a `Kill` that never returns has an effect.
+    pub(super) fn kill_after_test(&self) {
+        let mut mailbox = self.guest.open();
+        mailbox.monitor.kill(self.environment.now());
+        mailbox.frames.push_front(Frame::new(Kind::Kill));
+        drop(mailbox);
+        self.begin();
+        self.work();
+        self.await_kill(self.environment.now());
+    }
+
+    /// Lets a killed server, whose own clock shows `now`, run until `Kill` has returned. Reports if it does not.
+    fn await_kill(&self, mut now: Instant) {
+        let (time, steps) = FOR_KILL;
+        let end = self.environment.now() + time;
+        for _ in 0..steps {
+            let mut mailbox = self.guest.open();
+            if !mailbox.monitor.is_in_kill() {
+                return;
+            }
+            mailbox.deeds.clear();
+            // Otherwise, it still computes, perhaps in an endless loop.
+            if let Some(Wait { until, .. }) = mailbox.wait {
+                now = until.unwrap_or(end).clamp(now, end);
+                if now == end {
+                    return self.reporter.report_hung_kill(mailbox.monitor.hung_kill(now));
+                }
+                mailbox.begin(now);
+            }
+            drop(mailbox);
+            self.work();
         }
     }
 

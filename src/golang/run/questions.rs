@@ -1,11 +1,14 @@
 //! Decides when raftlab calls `GetState`.
 //!
 //! The rules need every change of term and role at once. But the course's tester only asks twice a second, and a solution
-//! may do much work in this call. So raftlab only asks if the answer has probably changed.
+//! may do much work in this call. So raftlab only asks if the answer has probably changed. It also asks with the course's tester if
+//! the call could wait or panic.
 
 use crate::api::ServerState;
 use crate::base::Term;
+use crate::golang::find::source::pattern;
 use crate::golang::inspect::Facts;
+use crate::sources::{Listing, without_comment};
 
 /// Time after which a server is asked anyway if its memory does not show its term and role, in nanoseconds.
 const INTERVAL: u64 = 50_000_000;
@@ -13,11 +16,26 @@ const INTERVAL: u64 = 50_000_000;
 /// The term in memory, and the field that tells whether the server leads.
 type Turn = (Term, Option<i64>);
 
+/// Returns whether `GetState` only locks and reads fields. While no lock is held, it can then neither wait nor panic.
+pub(super) fn is_get_state_plain(listing: &Listing) -> bool {
+    let lines = listing.lines().filter(|line| line.function == "GetState");
+    let code: Vec<&str> = lines.map(|line| without_comment(line.text)).collect();
+    is_plain(&code.join("\n"))
+}
+
+fn is_plain(function: &str) -> bool {
+    let harmless = pattern!(r"(?m)^func[^{]*|\.R?(Lock|Unlock)\(\)|\.Load\w*\(|\bint\(");
+    // Calls, indices, pointers, divisions, channels and loops.
+    !pattern!(r"[\w.]\(|\[|\.\w+\.|[*/%]|<-|\b(for|select)\b").is_match(&harmless.replace_all(function, " "))
+}
+
 /// What is known about a server's term and role.
 #[derive(Default)]
 pub(super) struct Questions {
     /// Whether a question has no answer yet. If this lasts, a goroutine holds the server's lock.
     pub(super) is_open: bool,
+    /// Number of answers so far.
+    pub(super) answers: u64,
     /// The time of the last question, and what the memory showed then.
     last: Option<(u64, Option<Turn>)>,
     term: Term,
@@ -51,6 +69,7 @@ impl Questions {
 
     pub(super) fn answered(&mut self, term: Term, is_leader: bool) {
         (self.term, self.is_leader, self.is_open) = (term, is_leader, false);
+        self.answers += 1;
         self.acts_as_leader &= !is_leader;
     }
 
@@ -80,6 +99,17 @@ impl Questions {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_locks_and_fields_are_plain() {
+        let is_plain = |body: &str| is_plain(&format!("func (rf *Raft) GetState() (int, bool) {{ {body} }}"));
+        assert!(is_plain("rf.mu.RLock(); defer rf.mu.RUnlock(); return int(rf.term.Load()), (rf.role == Leader)"));
+        for body in
+            ["return rf.ask()", "rf.mu.Lock(); rf.dump()", "_ = rf.log[rf.last]", "<-rf.ready", "_ = rf.leader.id"]
+        {
+            assert!(!is_plain(body), "{body}");
+        }
+    }
 
     #[test]
     fn an_answer_during_a_handler_does_not_count_for_its_end() {

@@ -74,6 +74,13 @@ impl Reporter {
         true
     }
 
+    pub(super) fn report_hung_kill(&self, found: Option<Found>) {
+        let mut first = self.run.hung_kill.borrow_mut();
+        if first.is_none() {
+            *first = found.map(|found| self.observation(found));
+        }
+    }
+
     pub(super) fn executed(&self, act: &Act) {
         match (self.server, &act.effect) {
             (Some(server), _) => self.run.show(server, |server| Event::Executed { server, act }),

@@ -288,6 +288,25 @@ impl Server {
         self.lagging.get().unwrap_or(self.state.get())
     }
 
+    /// Calls `GetState` for a check of the tester. If the call can neither wait nor panic, its answer is known, and it would
+    /// only change the order of the goroutines.
+    pub(super) fn call_get_state(self: &Rc<Server>) {
+        let mut mailbox = self.instance.guest.open();
+        let is_harmless = self.instance.program.is_get_state_plain && !mailbox.monitor.has_held_lock();
+        if is_harmless || !mailbox.is_at_rest() || mailbox.questions.is_open {
+            return;
+        }
+        mailbox.questions.is_open = true;
+        drop(mailbox);
+        ask(self, Frame::new(Kind::State));
+    }
+
+    /// Returns the number of the call of `GetState` that waits, unless a stall or a computation is the reason.
+    pub(super) fn open_get_state(&self) -> Option<u64> {
+        let mailbox = self.instance.guest.open();
+        (mailbox.questions.is_open && mailbox.is_at_rest()).then_some(mailbox.questions.answers)
+    }
+
     /// Returns the term and the role in which the server acts.
     pub(super) fn state(&self) -> ServerState {
         self.state.get()
@@ -310,6 +329,13 @@ impl Server {
             self.instance.run_out(&self.calls, |deeds, at| self.hear(deeds, at));
         } else {
             self.calls.end_all();
+        }
+    }
+
+    /// Calls `Kill` after the test, in the editions that do so.
+    pub(super) fn clean_up(&self) {
+        if !self.instance.program.has_processes && self.is_ready() {
+            self.instance.kill_after_test();
         }
     }
 

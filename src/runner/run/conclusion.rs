@@ -218,7 +218,7 @@ impl RunParts {
         }
         Some(match end {
             End::Finished | End::Stopped => match self.verdict.get()? {
-                Ok(()) => Outcome::Passed,
+                Ok(()) => goroutines::hung_kill(&self.sim.shared(), test).map_or(Outcome::Passed, Outcome::Stuck),
                 Err(failure) => self.or_deadlock(Outcome::Failed, self.failed(failure)),
             },
             End::OverLimit(Limit::VirtualTime, _) => {

@@ -7,6 +7,7 @@ use crate::base::{Gid, Instant, OrderBy as _, Random, Seed, ServerId};
 use crate::cluster::internal::{Action, Concurrency, Observation, Recorded, Stall, Stalling};
 use crate::fact::internal::Fact;
 use crate::lab::Test;
+use crate::oracle::goroutines::BLOCKED_KILL;
 use crate::oracle::{OF_GOB, OF_GOROUTINES, Rule, Severity};
 use crate::scenario::{Script, Variant};
 
@@ -52,6 +53,13 @@ pub(in crate::runner) fn deadlock(run: &Concurrency, noticed: &Finding) -> Optio
     let mut finding = Finding { at: noticed.at, ..run.deadlock()?.into() };
     finding.evidence.push(Fact::NoticedBy { rule: noticed.rule.clone() });
     Some(finding)
+}
+
+/// Returns the call of `Kill` in which the course's tester would hang, although all checks have passed.
+pub(super) fn hung_kill(run: &Concurrency, test: &Test) -> Option<Finding> {
+    let hung = run.hung_kill.take().filter(|_| test.info.is_of_course())?;
+    run.observations.borrow_mut().retain(|warning| warning.rule != BLOCKED_KILL);
+    Some(hung.into())
 }
 
 /// Adds the findings about goroutines. One of them only becomes the outcome of a run that has otherwise passed.

@@ -149,13 +149,17 @@ impl RunParts {
         if test.has(Variant::FreshRecord) {
             tester.forget_applied_at_restarts();
         }
-        let script = test.script.clone();
+        let (script, is_of_course) = (test.script.clone(), test.info.is_of_course());
         let steps = async move {
             tester.start_servers().await?;
             if records {
                 tester.deployment().record();
             }
-            script.play(tester).await
+            script.play(tester.clone()).await?;
+            if is_of_course {
+                tester.deployment().groups().iter().for_each(|group| group.clean_up());
+            }
+            Ok(())
         };
         let verdict = self.verdict.clone();
         async move {

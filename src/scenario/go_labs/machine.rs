@@ -160,8 +160,11 @@ pub(in crate::scenario) async fn leader_partition(t: Tester) -> Step {
     const WHAT: &str = "the last call of Submit on the old leader";
     let counter = Counter::of(&t);
     counter.step().await?;
-    let leader =
-        if t.has(Variant::OneProcess) { t.any_leader().unwrap_or(ServerId::new(0)) } else { counter.leader.get() };
+    let leader = if t.has(Variant::OneProcess) {
+        t.ask_for_leader().await.unwrap_or(ServerId::new(0))
+    } else {
+        counter.leader.get()
+    };
     let [majority, minority] = t.sides_against(leader);
     let partition = t.cluster().partition(&[&majority, &minority]);
     let submit = async move |t: Tester| {

@@ -25,7 +25,7 @@ impl Tester {
     /// Returns the leader of a group. Since 2026, the tester asks a clerk.
     pub(super) async fn leader_of(&self, gid: Gid, clerk: &Client) -> Step<ServerId> {
         let leader = match self.has(Variant::OneProcess) {
-            true => self.deployment().group(gid).any_leader(),
+            true => self.deployment().group(gid).ask_for_leader().await,
             false => clerk.leader(gid).await,
         };
         leader.map_or_else(|| self.fail_check(Check::Answer, vec![], vec![Fact::NoLeaderKnown { gid }]), Ok)

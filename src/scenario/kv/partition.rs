@@ -20,7 +20,7 @@ pub(in crate::scenario) async fn one_partition(t: Tester) -> Step {
     // Not counted, because the course's test begins after this operation.
     anybody.put("1", "13").await;
 
-    let (majority, minority) = sides(&t);
+    let (majority, minority) = sides(&t).await;
     let partition = t.cluster().partition(&[&majority, &minority]);
     let above = t.cluster().client(&majority);
     let (writer, reader) = (t.cluster().client(&minority), t.cluster().client(&minority));
@@ -62,8 +62,8 @@ pub(in crate::scenario) async fn one_partition(t: Tester) -> Step {
 }
 
 /// Returns a majority without the leader, and the remaining servers with the leader.
-fn sides(t: &Tester) -> (Vec<ServerId>, Vec<ServerId>) {
-    let leader = t.any_leader().unwrap_or(ServerId::new(0));
+async fn sides(t: &Tester) -> (Vec<ServerId>, Vec<ServerId>) {
+    let leader = t.ask_for_leader().await.unwrap_or(ServerId::new(0));
     let mut others = t.servers().filter(|server| *server != leader);
     let majority: Vec<ServerId> = others.by_ref().take(Quorum::majority(t.servers().count())).collect();
     (majority, others.chain([leader]).collect())

@@ -12,10 +12,12 @@ pub(in crate::scenario) async fn initial_election(t: Tester) -> Step {
 
     // Followers need a moment to learn about the election.
     t.sleep(Duration::from_millis(50)).await;
+    t.ask_connected().await;
     let term = t.check_terms()?;
     t.require(term >= 1 || t.has(Variant::AnyTerm), Check::Term, &[], || Fact::TermTooLow { term })?;
 
     t.sleep_elections(2).await;
+    t.ask_connected().await;
     let later = t.check_terms()?;
     if later != term {
         t.note(format_args!("warning: the term went from {term} to {later} although there were no failures"));

@@ -113,6 +113,7 @@ async fn try_concurrent_starts(t: &Tester) -> Step<bool> {
     for started in submitting.collect::<Vec<_>>() {
         indices.extend(started.await.filter(|started| started.term == term).map(|started| started.index));
     }
+    t.ask_all().await;
     if t.term_moved(term) {
         return Ok(false);
     }
@@ -241,6 +242,7 @@ async fn try_count_agreement(t: &Tester) -> Step<Option<u64>> {
     t.require(seen == commands[..seen.len()], Check::Value, &[leader], other_order)?;
 
     let total = t.requests_received();
+    t.ask_all().await;
     if t.term_moved(term) {
         return Ok(None);
     }

@@ -92,6 +92,18 @@ impl Raft for Below {
         self.0.state()
     }
 
+    fn call_get_state(&self) {
+        self.0.call_get_state();
+    }
+
+    fn open_get_state(&self) -> Option<u64> {
+        self.0.open_get_state()
+    }
+
+    fn clean_up(&self) {
+        self.0.clean_up();
+    }
+
     fn snapshot(&self, _: Index, _: Bytes) {}
 
     fn inspect(&self) -> Option<&dyn Inspect> {

@@ -28,8 +28,14 @@ impl Player {
             Step::ExpectNothing { index } => self.expect_nothing(index.0)?,
             Step::Expect { content, index, count, limit } => self.expect(content, index.0, *count, *limit).await?,
             Step::ExpectLeader {} => drop(self.find_leader().await?),
-            Step::ExpectNoLeader {} => t.check_no_leader()?,
-            Step::ExpectSameTerm {} => drop(t.check_terms()?),
+            Step::ExpectNoLeader {} => {
+                t.ask_connected().await;
+                t.check_no_leader()?;
+            }
+            Step::ExpectSameTerm {} => {
+                t.ask_connected().await;
+                t.check_terms()?;
+            }
 
             Step::Let { name, server } => self.name(name, server).await?,
             Step::Disconnect { servers } => self.each(servers, |server| t.take_away(server)).await?,

@@ -16,6 +16,7 @@ const (
 	Compacting
 	// Ignoring is for a message from the apply channel that has no effect.
 	Ignoring
+	Killing
 )
 
 // Mark reports what the student's code is about to do.

@@ -109,6 +109,7 @@ func (m *member) kill() {
 		return
 	}
 	go func() {
+		host.Mark(host.Killing)
 		for _, mortal := range mortals {
 			mortal.Kill()
 		}
