@@ -30,9 +30,10 @@ pub(crate) enum Aim {
     ReadAtDeposedLeader,
     ReadAtNewLeader,
     CopiesAtRestoredLeader,
+    RetryAfterMove,
 }
 
-const AIMS: [(Aim, &str); 25] = [
+const AIMS: [(Aim, &str); 26] = [
     (Aim::Rivals, "a candidate's requests arrive after its rival has won"),
     (Aim::OvertakenService, "a snapshot reaches a follower whose service is slow"),
     (Aim::FollowerBehind, "a follower lacks entries when the leader changes"),
@@ -58,6 +59,7 @@ const AIMS: [(Aim, &str); 25] = [
     (Aim::ReadAtDeposedLeader, "a clerk reads from a deposed leader"),
     (Aim::ReadAtNewLeader, "a clerk reads a write whose commit only a crashed leader knew"),
     (Aim::CopiesAtRestoredLeader, "old requests reach a leader that has restarted or caught up"),
+    (Aim::RetryAfterMove, "a clerk repeats a write whose shard has moved since"),
 ];
 
 impl Aim {

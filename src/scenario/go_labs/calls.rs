@@ -23,13 +23,13 @@ impl Tester {
         )
     }
 
-    pub(super) fn expect_error(&self, call: &Completed, errors: &[&str]) -> Step {
+    pub(in crate::scenario) fn expect_error(&self, call: &Completed, errors: &[&str]) -> Step {
         let is_right = errors.contains(&call.answer.error.as_str());
         self.expect_answer(call, is_right, format_args!("{}", errors.join(" or ")))
     }
 
     /// Reads a key, which must have this value and version.
-    pub(super) async fn expect_key(&self, clerk: &Client, key: &str, value: &str, version: u64) -> Step {
+    pub(in crate::scenario) async fn expect_key(&self, clerk: &Client, key: &str, value: &str, version: u64) -> Step {
         let read = clerk.get_versioned(key).await;
         let expected =
             Answer { error: Answer::OK.to_owned(), value: value.to_owned(), number: version, ..Answer::default() };

@@ -28,6 +28,9 @@ pub(super) struct Load {
     busy: RefCell<BTreeSet<ClientId>>,
     /// Set while the rounds are for a Raft that only has elections.
     pub(super) is_off: Cell<bool>,
+    /// Whether calls have used the keys, and the key that does not exist at first.
+    pub(super) has_keys: Cell<bool>,
+    pub(super) has_missing_key: Cell<bool>,
 }
 
 impl Player {
@@ -78,6 +81,7 @@ impl Player {
         for key in self.keys() {
             self.begin_write(key, ClientId::new(1));
         }
+        self.help_first_calls().await;
         self.await_calls().await
     }
 

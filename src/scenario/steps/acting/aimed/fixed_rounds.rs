@@ -66,7 +66,7 @@ impl Player {
             LabKind::Machine if has_commands => self.aim_at_timeout().await?,
             _ => {}
         }
-        Ok(())
+        if has_commands && !self.spare_time().is_zero() { self.check_missing_key().await } else { Ok(()) }
     }
 
     pub(super) async fn end_chained_faults(&self) -> Outcome {
@@ -78,11 +78,13 @@ impl Player {
         if lab.has_groups() {
             self.aim_at(Aim::WritesBehindMove, async |round| round.write_behind_move().await).await?;
             self.aim_at(Aim::CopiesEarlyInMove, async |round| round.repeat_moves().await).await?;
-            self.aim_at(Aim::OutageOfSender, async |round| round.crash_sender_for_long().await).await
+            self.aim_at(Aim::OutageOfSender, async |round| round.crash_sender_for_long().await).await?;
+            self.aim_at(Aim::RetryAfterMove, async |round| round.retry_after_move().await).await?;
         } else {
             self.aim_at(Aim::OutageOfServers, async |round| round.crash_servers_for_long().await).await?;
-            self.aim_at(Aim::OutageOfClerks, async |round| round.delay_retries_for_long().await).await
+            self.aim_at(Aim::OutageOfClerks, async |round| round.delay_retries_for_long().await).await?;
         }
+        if self.spare_time().is_zero() { Ok(()) } else { self.check_missing_key().await }
     }
 
     async fn aim_at_timeout(&self) -> Outcome {

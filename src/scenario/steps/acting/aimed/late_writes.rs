@@ -30,7 +30,7 @@ impl Round<'_> {
         Ok(has_arisen)
     }
 
-    fn write_at_once(&self) {
+    pub(super) fn write_at_once(&self) {
         for (key, client) in self.player.keys().iter().zip(1..=LOAD_CLIENTS) {
             self.player.begin_write(key, ClientId::new(client));
         }

@@ -8,7 +8,8 @@
 //! | `fixed_rounds` | Chooses the rounds at the end of a test, and repeats those that miss |
 //! | `last_rounds` | Fixed rounds at the end of a test of Raft, for rare branches of its duties |
 //! | `service_rounds` | The same for a key/value service |
-//! | `late_result`, `outages`, `late_writes`, `repeated_move` | The same for timeouts, long outages, and new or old requests during a move |
+//! | `late_result`, `outages`, `late_writes`, `repeated_move`, `moved_retry` | The same for timeouts, long outages, and new or old requests during a move |
+//! | `missing_keys` | The answers for a key that does not exist |
 //! | `chains` | Rounds that block work across a snapshot and a restart |
 //! | `late_request` | Lets an earlier request of a clerk take the index at which it waits |
 //! | `reactions` | Stalls the code that reacts to an event |
@@ -21,6 +22,8 @@ mod last_rounds;
 mod late_request;
 mod late_result;
 mod late_writes;
+mod missing_keys;
+mod moved_retry;
 mod moves;
 mod outages;
 mod reactions;
@@ -181,6 +184,7 @@ impl Player {
         }
         self.begin_reads();
         self.submit(1);
+        self.help_first_calls().await;
         self.await_calls().await
     }
 
