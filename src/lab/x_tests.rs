@@ -63,6 +63,12 @@ impl TestInfo {
         STAGES.get(self.name.as_str()).copied().unwrap_or_default()
     }
 
+    /// Returns whether it is one of the course's tests of Raft's snapshots, even if a library runs it.
+    pub(crate) fn is_about_snapshots(&self) -> bool {
+        let mut tests = Lab::built_in(Edition::To2023, Services::Of2023).tests();
+        tests.any(|test| test.info.name == self.name && test.info.part == "2D")
+    }
+
     /// Returns whether grading a built-in part includes this test.
     #[cfg(feature = "grade")]
     pub(crate) fn is_graded_with_part(&self) -> bool {

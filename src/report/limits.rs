@@ -1,11 +1,12 @@
 //! Says what the rules have checked: the worst values of the handout's two limits, and which rules were disabled.
 
 use super::blindness::blind_rules;
+use super::plain::line;
 use super::replay::ReplayCommand;
 use super::units::count;
 use crate::cluster::library::ELECTION_TIMEOUT;
 use crate::oracle::{ELECTION_BOUND, HEARTBEAT_BOUND, HEARTBEAT_RATE, REELECTION, RuleSet, rules};
-use crate::runner::internal::{NOT_WRITTEN, Summary, WorstRun};
+use crate::runner::internal::{NOT_WRITTEN, Summary, TestSummary, WorstRun};
 
 /// Returns one line for each limit that was measured, and one for the checks that did not apply. With `replay`, each
 /// limit is followed by the command that shows its worst run.
@@ -85,6 +86,21 @@ pub(super) fn disabled_rules(summary: &Summary, chosen: RuleSet) -> Vec<String> 
     if !summary.shown.is_watched() || unwritten.map(|group| group.count).sum::<u64>() == summary.played() {
         return lines;
     }
+    if let Some(test) =
+        summary.tests.iter().find(|test| test.played > 0 && lacks_snapshots_in(summary, &test.test.part))
+    {
+        let part = line(&test.test.part);
+        lines.push(format!(
+            "{part} was not exercised: no server has taken a snapshot, so its passes say nothing about them"
+        ));
+    }
     lines.extend(blind_rules(summary, chosen));
     lines
+}
+
+/// Returns whether this part is about snapshots, and no run has had one. A library can pass it nevertheless, because its log has
+/// no limit.
+pub(super) fn lacks_snapshots_in(summary: &Summary, part: &str) -> bool {
+    let is_of_snapshots = |test: &TestSummary| test.test.part == part && test.test.is_about_snapshots();
+    !summary.profile.has_course_interface && summary.shown.lacks_snapshots && summary.tests.iter().any(is_of_snapshots)
 }

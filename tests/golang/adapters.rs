@@ -83,6 +83,10 @@ fn adapter_in_the_manual_passes() {
     }
     etcd.0.write("src/adapter.go", &code.replace("go.etcd.io/raft/v3", path));
     once(&etcd, "3B/rejoin 3C/persist2 3D/snapshot-init 3X/crash-at-saves --strict").says(0, &["4 runs passed"]);
+    for command in ["check", "test"] {
+        etcd.line(&format!("{command} 3D/snapshot-init -n 1"))
+            .says(0, &["not exercised: no server has taken a snapshot"]);
+    }
     crate::manual::follow(&manual, &etcd, &[0; 4]);
 }
 

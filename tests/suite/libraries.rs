@@ -333,6 +333,21 @@ fn restored_vote_must_have_been_asked_for() {
 }
 
 #[test]
+fn adapter_may_show_each_write_of_an_election() {
+    for (vote, rule) in [(1, None), (2, Some("role transitions"))] {
+        let run = run("role-transitions", "sleep 1 s", move |env, input| {
+            if matches!((env.id(), input), (1, Input::Tick(1))) {
+                env.show(State::new(1, 0, Role::Follower, 0));
+                env.show(State::new(1, vote, Role::Candidate, 0));
+                env.show(State::new(2, 0, Role::Candidate, 0));
+                env.show(State::new(2, 1, Role::Candidate, 0));
+            }
+        });
+        assert_eq!(run.also.first().map(|warning| &*warning.rule), rule);
+    }
+}
+
+#[test]
 fn deposed_leader_must_not_send_a_later_commit_index() {
     for (commit, rule) in [(0, None), (1, Some("request truth"))] {
         let run = run("request-truth", "sleep 1 s", move |env, input| match (env.id(), input) {

@@ -8,6 +8,7 @@ use crate::diagnosis::{Harm, Problem};
 use crate::lab::TestInfo;
 use crate::oracle::Stage;
 use crate::report::checklist::cache_mark;
+use crate::report::limits::lacks_snapshots_in;
 use crate::report::plain::line;
 use crate::report::units::count;
 use crate::report::wrap::wrap;
@@ -120,6 +121,9 @@ impl Outline {
         let has_errors = played.iter().any(|test| test.failed() > 0)
             || problems.iter().any(|problem| problem.harm() == Harm::ErrorInLaterPart && is_here(problem));
         let is_cached = played.iter().all(|test| test.cached == test.played);
+        if failing.is_empty() && !has_errors && lacks_snapshots_in(summary, part) {
+            return State::Open("not exercised: no server has taken a snapshot".to_owned());
+        }
         if failing.is_empty() && !lacks_code && played.len() == places.len() && not_started == 0 {
             return if has_errors {
                 State::WithErrors(places.len(), is_cached)

@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use crate::base::{Incarnation, Instant, Term};
+use crate::base::{Incarnation, Instant, ServerId, Term};
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Request, Seen, World};
@@ -42,6 +42,13 @@ fn changed(world: &World, at: Instant, server: Incarnation, seen: &Seen) -> Resu
         evidence.extend(heard.map(|request| Fact::RequestInHand { request: request.what }));
         Err(Violation { rule: RULE, at, servers: vec![server.server], evidence })
     };
+    // An adapter can show each write of its library's store. It then shows the term, the vote and the role one after the other.
+    let has_no_other_vote = |vote: Option<ServerId>| vote.is_none_or(|vote| vote == server.server);
+    let may_be_halfway = !world.profile.has_course_interface && role == Role::Candidate && before.role != Role::Leader;
+    let has_just_begun = before.current_term < term || has_no_other_vote(before.voted_for);
+    if may_be_halfway && has_just_begun && has_no_other_vote(voted_for) {
+        return Ok(());
+    }
     if voted_for != Some(server.server) && world.members().is_voter(server.server) {
         return violation(Fact::TookRoleWithoutOwnVote { at, role, term, voted_for });
     }
