@@ -32,7 +32,8 @@ pub(super) fn result(tracker: &Tracker, plan: &Plan, summary: &Summary) -> Strin
     let (problems, runs) = (summary.problems(), count(summary.played(), "run"));
     let Some(place) = first_new(tracker, plan, &problems) else { return format!("\nNo new problem in {runs}.") };
     let text = Page::new(terminal_width(), &plan.subject.listing()).problem(&problems, place, summary);
-    format!("\nA new problem after {runs}:\n{text}{}", plan.output.replay.of_run(&problems[place].lead().result))
+    let what = if tracker.can_be_open(&problems[place]) { "An earlier problem is back" } else { "A new problem" };
+    format!("\n{what} after {runs}:\n{text}{}", plan.output.replay.of_run(&problems[place].lead().result))
 }
 
 fn first_new(tracker: &Tracker, plan: &Plan, problems: &[Problem<'_>]) -> Option<usize> {

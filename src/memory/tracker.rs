@@ -138,19 +138,20 @@ impl Tracker {
         self.before.problems.iter().enumerate().filter(|(_, entry)| entry.is_open())
     }
 
-    /// Returns those among them that fail a run.
+    /// Returns those among them that fail a run, unless a changed program has run without them since.
     pub(crate) fn known_errors(&self, is_strict: bool) -> impl Iterator<Item = &Entry> {
-        self.open().map(|(_, entry)| entry).filter(move |entry| entry.is_error || is_strict)
+        let is_missed = |sighting: &Sighting| sighting.passes(&self.code) > 0 && !sighting.is_ambiguous(&self.code);
+        let errors = self.open().map(|(_, entry)| entry).filter(move |entry| entry.is_error || is_strict);
+        errors.filter(move |entry| !entry.sightings.iter().any(is_missed))
     }
 
     /// Returns whether a problem is an error, and is certainly none of the known ones.
     pub(crate) fn is_new_error(&self, problem: &Problem<'_>, is_strict: bool) -> bool {
-        let can_be = |entry: &Entry| {
-            let are_proven = entry.name.diagnosis.is_proven() && problem.diagnosis().is_proven();
-            let has_moved = entry.if_moved().any(|moved| moved.is_shown_by(problem));
-            entry.is_shown_by(problem) || has_moved || entry.resembles(problem) && !are_proven
-        };
-        problem.is_error && !self.known_errors(is_strict).any(can_be)
+        problem.is_error && !self.known_errors(is_strict).any(|entry| can_be(entry, problem))
+    }
+
+    pub(crate) fn can_be_open(&self, problem: &Problem<'_>) -> bool {
+        self.open().any(|(_, entry)| can_be(entry, problem))
     }
 
     /// Counts a run as evidence, where it is some.
@@ -392,4 +393,10 @@ impl Tracker {
         let was_hidden = self.open().any(|(_, entry)| can_hide(entry));
         (was_checked && !was_hidden).then_some(Change::New)
     }
+}
+
+fn can_be(entry: &Entry, problem: &Problem<'_>) -> bool {
+    let are_proven = entry.name.diagnosis.is_proven() && problem.diagnosis().is_proven();
+    let has_moved = entry.if_moved().any(|moved| moved.is_shown_by(problem));
+    entry.is_shown_by(problem) || has_moved || entry.resembles(problem) && !are_proven
 }

@@ -55,6 +55,16 @@ fn check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_after_the_ve
     solution.run(&["check", "--confirm", "3A"]).says(2, &["no earlier problem"]);
 }
 
+#[test]
+fn search_stops_at_an_open_problem_that_has_been_away() {
+    let solution = with_interval(Solution::new(), 100, 40);
+    solution.line("test initial-election -n 1").says(1, &[]);
+    let solution = with_interval(solution, 40, 100);
+    solution.line("test initial-election -n 2").says(0, &[]);
+    let solution = with_interval(solution, 100, 50);
+    solution.line("test initial-election -n 3 --until-new").says(1, &["An earlier problem is back"]);
+}
+
 /// One of 30 servers panics, so a tenth of the runs fail.
 pub(super) fn with_rare_panic() -> Solution {
     let panics = "\tif rand.Intn(30) == 0 {\n\t\tpanic(\"rare\")\n\t}\n\tgo rf.apply()";
