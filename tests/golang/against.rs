@@ -90,6 +90,10 @@ fn revision_that_cannot_be_used_is_named() {
 
     solution.line("gate 3B/basic-agree --go shallow").says(2, &["shallow clone"]);
 
+    let clone = "git config uploadpack.allowFilter true && git clone -q --filter=blob:none file://$PWD partial";
+    solution.0.shell(clone).says(0, &[]);
+    gate(&solution, "--against HEAD~ --go partial", 2, &["partial clone", "git fetch --refetch --no-filter"]);
+
     let filter =
         "git config filter.own.smudge \"touch $PWD/started; cat\" && echo '* filter=own' >.git/info/attributes";
     solution.0.shell(filter).says(0, &[]);

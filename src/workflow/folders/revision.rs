@@ -38,7 +38,14 @@ pub(crate) fn check_out(revision: &str, folder: &Path) -> Result<Checkout, Faile
     let lease = Lease::take(&entry)?;
     let cannot =
         |error| Failed::trouble(format!("cannot copy the files of {revision} to {}: {error}", entry.display()));
-    let files = export(&commit, top, &entry).map_err(cannot)?;
+    let files = match export(&commit, top, &entry) {
+        Err(_) if lacks_files(&commit, top) => {
+            return Err(Failed::usage(format!(
+                "this is a partial clone, and it lacks files of {revision}. Run `git fetch --refetch --no-filter`, or clone without a filter"
+            )));
+        }
+        files => files.map_err(cannot)?,
+    };
     let below = git(folder, &["rev-parse", "--show-prefix"], None).map_err(cannot)?;
     Ok(Checkout { folder: files.join(below), top: files, work_tree: top.to_owned(), _lease: lease })
 }
@@ -78,6 +85,11 @@ pub(crate) fn check_whole_history(folder: &Path) -> Result<(), Failed> {
 
 fn is_shallow(folder: &Path) -> bool {
     git(folder, &["rev-parse", "--is-shallow-repository"], None).is_ok_and(|answer| answer == "true")
+}
+
+fn lacks_files(commit: &str, top: &Path) -> bool {
+    let objects = git(top, &["rev-list", "--objects", "--no-walk", "--missing=print", commit], None);
+    objects.is_ok_and(|objects| objects.lines().any(|object| object.starts_with('?')))
 }
 
 fn top_of(folder: &Path) -> Result<PathBuf, Failed> {
