@@ -58,6 +58,8 @@ impl<'a> Verdict<'a> {
             Status::Worse
         } else if summary.is_incomplete() || is_interrupted {
             Status::Incomplete
+        } else if !summary.differences.refused.is_empty() {
+            Status::Unsupported
         } else {
             Status::Passed
         };

@@ -38,12 +38,6 @@ impl SourcePlace {
     pub(crate) fn folder(&self) -> &str {
         self.file.trim_end_matches(|sign| sign != '/')
     }
-
-    /// Returns whether it is in the course's package for Raft.
-    #[cfg(not(target_family = "wasm"))]
-    pub(crate) fn is_in_raft(&self) -> bool {
-        self.file.starts_with("raft/") || self.file.starts_with("raft1/")
-    }
 }
 
 impl fmt::Display for SourcePlace {

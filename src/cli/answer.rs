@@ -21,7 +21,7 @@ pub(super) fn show(
     };
     // Ctrl-C during the experiment leaves the campaign complete.
     let is_interrupted = campaign.is_interrupted();
-    let mut notes = Vec::from_iter(plan.edited_tester(summary));
+    let mut notes = summary.differences.sentences();
     notes.extend(plan.subject.reference_note().map(str::to_owned));
     if plan.output.has_answer() && failed_build.is_none() && !has_only_gone_back {
         notes.extend(super::experiment::run(campaign, summary).into_iter().next());

@@ -10,15 +10,16 @@ use super::args::DoctorArgs;
 use crate::base::Seed;
 use crate::cluster::LabKind;
 use crate::golang::{Loader, Mapping, Programs, Solution, Unknown};
-use crate::lab::{Edition, Lab};
+use crate::lab::{Edition, Lab, Services};
 use crate::oracle::{Needs, RuleSet, rules};
 use crate::report::blindness::blind_rules;
 use crate::report::vet_text;
 use crate::runner::internal::{Rules, RunConfig, RunResult, Summary, play};
 use crate::workflow::campaign::go_version::choose;
-use crate::workflow::campaign::subject::located;
+use crate::workflow::campaign::subject::{lab_of, located};
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::folders::cache::{self, Lease};
+use crate::workflow::options::LabArgs;
 use crate::workflow::output;
 
 /// Fails if a part does not compile, or if rules have to do without a variable.
@@ -29,16 +30,24 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
         .ok_or_else(|| Failed::usage("there is no Go solution here"))?;
     let print = |text: &str| output::print(text.as_bytes());
     print(&format!("solution   {}\nedition    {}\n", solution.place().display(), solution.origin()))?;
+    if let Some(error) = &solution.skeleton.error {
+        return Err(Failed::usage(error));
+    }
     let cache = cache::folder();
     let _lease = Lease::take(&solution.build_folder(&cache))?;
     let go = choose(solution.root(), args.go_version.as_deref())?;
     print(&format!("toolchain  {} in {}\ncache      {}\n", go.version, go.root.display(), cache.display()))?;
     let loader = Loader::with(&solution, go, &cache, 1);
     print(&parts(&solution))?;
+    print(&differences(&solution)?)?;
     let mut targets = solution.started();
     targets.retain(|target| solution.is_started || !target.has_raft());
+    let mut undefined = BTreeSet::new();
+    let print_draft = |undefined: &BTreeSet<String>| {
+        solution.draft(undefined).map_or(Ok(Exit::Passed), |draft| print(&format!("\n{draft}")))
+    };
     if targets.is_empty() {
-        return Ok(Exit::Passed);
+        return print_draft(&undefined);
     }
     loader.prepare(output::setting_up_go)?;
     let (mut is_well, mut notes, mut shown) = (true, Vec::new(), None);
@@ -52,6 +61,7 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
             Ok(prepared) => prepared,
             Err(trouble) => {
                 is_well = false;
+                undefined.extend(Solution::undefined_in_tester(&trouble.to_string()));
                 print(&format!("\n{} does not run: {trouble}\n", part.title()))?;
                 continue;
             }
@@ -94,6 +104,7 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
     } else {
         "some tests or rules cannot work; the lines above say why"
     };
+    print_draft(&undefined)?;
     print(&format!("\n{}{end}\n", notes.concat()))?;
     Ok(if is_well { Exit::Passed } else { Exit::Failed })
 }
@@ -151,6 +162,15 @@ fn counts(summary: &Summary) -> String {
         table.add_row([rule.name, &text]);
     }
     table.trim_fmt()
+}
+
+fn differences(solution: &Solution) -> Result<String, Failed> {
+    let lab = lab_of(&LabArgs { labs: vec![], edition: None }, Some(solution), Services::default())?;
+    let contents = solution.contents();
+    let tests = lab.tests().filter(|test| contents.iter().any(|(lab, _)| *lab == test.lab()));
+    let sentences = solution.differences(&tests.cloned().collect::<Vec<_>>(), |_| true).sentences();
+    let line = |(place, sentence)| format!("{:11}{sentence}\n", if place == 0 { "skeleton" } else { "" });
+    Ok(sentences.into_iter().enumerate().map(line).collect())
 }
 
 fn parts(solution: &Solution) -> String {

@@ -12,11 +12,11 @@ use super::trace_files::{TraceFile, traces_of};
 use super::view;
 use crate::report::View;
 use crate::runner::{is_finding_line, lines_of};
-use crate::workflow::campaign::plan::cores;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::folders::history::newest_campaign;
 use crate::workflow::folders::runs::RUNS;
 use crate::workflow::output;
+use crate::workflow::workers::cores;
 
 /// Number of traces per thread whose matches are held in memory at a time.
 const BATCH: usize = 16;

@@ -12,12 +12,12 @@ use super::args::{TestArgs, Traces};
 use super::failed::Last;
 use crate::base::Seed;
 use crate::cluster::LabKind;
-use crate::lab::Test;
+use crate::lab::{Differences, Test};
 use crate::report::{Outline, ReplayCommand, count, quoted};
 use crate::runner::StoreError;
 use crate::runner::{Keep, Mode, Planned, Rules, Slice, Store, StoredCampaign, TraceOptions};
 use crate::workflow::campaign::plan::{
-    Budget, Caching, GoingBack, Output, Plan, SEED, Schedule, Screen, Selection, Storage, cores, fresh_seed,
+    Budget, Caching, GoingBack, Output, Plan, SEED, Schedule, Screen, Selection, Storage, fresh_seed,
 };
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::cargo::find::crate_below;
@@ -25,6 +25,7 @@ use crate::workflow::error::Failed;
 use crate::workflow::folders::outputs;
 use crate::workflow::folders::runs::RUNS;
 use crate::workflow::options::{MessageFormat, Partition, SeedChoice, SubjectArgs};
+use crate::workflow::workers::workers;
 use crate::workflow::{output, partition};
 
 /// Default number of iterations of each test.
@@ -61,7 +62,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         output::warning(&format!("this tests the reference. To test the crate in {folder}, first run `cd {folder}`"));
     }
     let added = added_tests(&args, &subject)?;
-    let Selected { tests, not_started, screen } = select(&args, &added, &subject)?;
+    let Selected { tests, not_started, differences, screen } = select(&args, &added, &subject)?;
     check_outputs(&args, &tests)?;
     let slice = match args.partition {
         None => Slice::WHOLE,
@@ -81,7 +82,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     let iterations = iterations(&args);
     // More workers than runs would only waste threads.
     let runs = slice.count(iterations).unwrap_or(u64::MAX).saturating_mul(tests.len() as u64).max(1);
-    let jobs = args.jobs.map_or_else(cores, usize::from).min(usize::try_from(runs).unwrap_or(usize::MAX));
+    let jobs = workers(args.jobs, subject.job_for(&tests)).min(usize::try_from(runs).unwrap_or(usize::MAX));
     let arguments = selection(&args, !added.is_empty());
     let solution_options = SubjectArgs { go_version: None, reference_raft: false, ..args.subject.clone() }.options();
     if let Some(file) = &args.coverage {
@@ -172,7 +173,8 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         replay: ReplayCommand::of_this_program(&options),
     };
     let labs = subject.labs(&args.lab);
-    let selection = Selection { labs, rules, tests, not_started, added, arguments, solution_options, options };
+    let selection =
+        Selection { labs, rules, tests, not_started, differences, added, arguments, solution_options, options };
     Ok(Plan { subject, selection, schedule, storage, output, cache: None })
 }
 
@@ -276,6 +278,7 @@ fn added_tests(args: &TestArgs, subject: &Subject) -> Result<Vec<String>, Failed
 struct Selected {
     tests: Vec<Arc<Test>>,
     not_started: Vec<Arc<Test>>,
+    differences: Differences,
     screen: Screen,
 }
 
@@ -289,6 +292,9 @@ fn select(args: &TestArgs, added: &[String], subject: &Subject) -> Result<Select
     // Lab 2 comes before Raft.
     let is_playable = |test: &Test| subject.has_service_of(test) && !subject.has_not_started(test);
     let goes_on_without_raft = all.iter().any(|test| is_playable(test));
+    if let Some(error) = (!goes_on_without_raft).then(|| subject.untouched(&all)).flatten() {
+        return Err(error);
+    }
     leave_out(&mut tests, |test| !subject.has_service_of(test), |test| subject.without_service(test))?;
     tests.retain(|test| is_playable(test) || !goes_on_without_raft);
     let not_started = not_started(&all, &tests, subject);
@@ -303,16 +309,17 @@ fn select(args: &TestArgs, added: &[String], subject: &Subject) -> Result<Select
         let filter = args.filter.as_deref().unwrap_or_default();
         return Err(Failed::nothing(format!("no test matches `{filter}`; `raftlab list` shows all tests")));
     }
+    let differences = subject.compare_skeleton(&mut tests, &args.names)?;
     let not_started = all.iter().filter(|test| !subject.has_code_for(test)).cloned().collect();
     if !args.is_check {
         let screen = if args.gate.allows_known() { Screen::Gate } else { Screen::Summary };
-        return Ok(Selected { tests, not_started, screen });
+        return Ok(Selected { tests, not_started, differences, screen });
     }
     let mut outline = Outline { titles: subject.part_titles(&args.lab)?, ..Outline::default() };
     for test in all.iter().filter(|test| test.info.is_of_course() && subject.has_not_started(test)) {
         *outline.not_started.entry(test.info.part.clone()).or_default() += 1;
     }
-    Ok(Selected { tests, not_started, screen: Screen::Answer(outline) })
+    Ok(Selected { tests, not_started, differences, screen: Screen::Answer(outline) })
 }
 
 /// Names the parts that are left out because the student has not started them. Lab 2 and part 4C have two packages.

@@ -19,12 +19,13 @@ use crate::runner::internal::{
     Effort, FailedSteps, Finding, Obstacle, Rules, Run, RunConfig, Shrunk, Symptom, fails_alike, play, shrink, story,
     write_whole,
 };
-use crate::workflow::campaign::plan::{SEED, cores};
+use crate::workflow::campaign::plan::SEED;
 use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::folders::outputs;
 use crate::workflow::interrupt::stop_on_ctrl_c;
 use crate::workflow::output;
+use crate::workflow::workers::{Job, workers};
 
 /// A failed run.
 pub(super) struct FailedRun {
@@ -42,7 +43,7 @@ pub(super) enum Destination<'a> {
 
 pub(super) fn run(args: &mut ShrinkArgs, own: Own<'_>) -> Result<Exit, Failed> {
     outputs::check(args.out.as_deref())?;
-    let jobs = args.jobs.map_or_else(cores, usize::from);
+    let jobs = workers(args.jobs, Job::Heavy);
     let SingleRun { test, mut config, seed, problem, subject, .. } =
         SingleRun::find(args.test.as_deref(), &mut args.run, own, jobs)?;
     if let Some(problem) = problem.filter(|problem| problem.result.run.outcome.finding() != Some(&problem.finding)) {

@@ -26,13 +26,14 @@ use crate::verdict::{Context, Status, Verdict};
 use crate::workflow::campaign::estimate;
 use crate::workflow::campaign::gate::Gate;
 use crate::workflow::campaign::memory::Memory;
-use crate::workflow::campaign::plan::{Plan, Screen, cores};
+use crate::workflow::campaign::plan::{Plan, Screen};
 use crate::workflow::campaign::results::Results;
 use crate::workflow::campaign::revisit::{Findings, Revisit};
 use crate::workflow::campaign::steps::{Campaign, Finished, Start};
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::folders::runs;
 use crate::workflow::output;
+use crate::workflow::workers::cores;
 
 /// Real time that `--shrink` takes at most for each cause.
 const SHRINK_TIME: Duration = Duration::from_secs(60);
@@ -294,11 +295,6 @@ impl<'a> Reporter<'a> {
         }
         if self.shows_details {
             self.human.problems(summary, |symptom| explain_symptom(self.campaign, symptom, &summary.locations));
-        }
-        if self.shows_details
-            && let Some(note) = plan.edited_tester(summary)
-        {
-            self.human.line(&format!("note: {note}"));
         }
         // The report does not wait for `go vet`. But a quiet one has to end with its summary.
         if self.shows_details && !plan.output.quiet {

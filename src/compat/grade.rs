@@ -30,7 +30,7 @@ view! {
     Grade
     same: name, build_error, manifest, marks, remarks;
     viewed: summary;
-    others: left_out = Default::default(), adjustment = None;
+    others: left_out = Default::default(), adjustments = Default::default();
 }
 
 impl Grade {

@@ -25,7 +25,9 @@ pub(super) fn has_reached(loss: &Finding, diagnosis: &Diagnosis, history: Option
     let (field, encoder) = match loss.evidence.first() {
         // What a server does with a committed command does not depend on a reply.
         Some(Fact::ReplyReused { .. }) if matches!(duty, Some(Duty::RecogniseCopy | Duty::StoreValue)) => return false,
-        Some(Fact::ReplyReused { place, .. }) if is_elsewhere(&SourcePlace::parse(place), diagnosis) => return false,
+        Some(Fact::ReplyReused { place, .. }) if is_elsewhere(&SourcePlace::parse(place), diagnosis, listing) => {
+            return false;
+        }
         Some(Fact::ReplyReused { field, .. }) => (field, None),
         Some(Fact::LowerCaseField { owner, field, .. }) if listing.is_inert(&format!("{owner}.{field}")) => {
             return false;
@@ -56,10 +58,10 @@ pub(super) fn has_reached(loss: &Finding, diagnosis: &Diagnosis, history: Option
 }
 
 /// A reply stays in the code that has made the `call`. Returns whether a diagnosis is about other code.
-fn is_elsewhere(call: &SourcePlace, diagnosis: &Diagnosis) -> bool {
+fn is_elsewhere(call: &SourcePlace, diagnosis: &Diagnosis, listing: &Listing) -> bool {
     let Some(first) = diagnosis.locations.first() else { return false };
-    if call.is_in_raft() {
-        return diagnosis.step.is_some() && !first.source().is_in_raft();
+    if listing.is_in_raft(&call.file) {
+        return diagnosis.step.is_some() && !listing.is_in_raft(&first.file);
     }
     diagnosis.locations.iter().all(|line| *line.file != *call.file)
 }

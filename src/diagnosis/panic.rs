@@ -149,7 +149,7 @@ impl Explainer<'_> {
         let accesses = &panic.step?.accesses;
         let user = &accesses.iter().rfind(|access| panic.stack.contains(&access.stack[0]))?.stack[0];
         accesses.iter().find(|access| access.usage == Usage::ReadsUnset && access.stack[0] == *user)?;
-        if user.is_in_raft() {
+        if self.listing.is_in_raft(&user.file) {
             return self.at_declaration("raft", "Make", &says(user));
         }
         self.at_constructor(Some(user.folder()), &says(user))

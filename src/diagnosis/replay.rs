@@ -195,7 +195,7 @@ impl Diagnoser<'_> {
             });
             let recordings = Rc::new(RefCell::new(Recordings {
                 steps: steps.collect(),
-                service: ServiceRecord::of(&test, &config.factory),
+                service: ServiceRecord::of(&test, &config.factory, &listing),
                 events: 0,
                 pulse: beat.clone(),
             }));

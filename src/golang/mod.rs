@@ -54,7 +54,11 @@ pub(crate) use {
         compiler::prepare_compiler, guest::private_names, libraries::download, proof::is_confirmed,
         toolchain::version_at,
     },
-    find::{assemble, course::Tester},
+    find::{
+        assemble,
+        course::Tester,
+        skeleton::{Skeleton, numbered},
+    },
     load::is_compiled,
     run::names::are_many as names_are_many,
 };

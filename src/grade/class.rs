@@ -11,7 +11,7 @@ use super::compiling::go::{GoTools, is_go};
 use super::compiling::library::Library;
 use super::hand_in::HandIn;
 use super::processes::task::Language;
-use super::scores::adjustment::Adjustment;
+use super::scores::adjustment::Adjustments;
 use crate::base::Seed;
 use crate::lab::{Clause, Conditions, Inspection, LabTexts, Policy, Preset, Test};
 use crate::runner::Manifest;
@@ -92,7 +92,7 @@ pub(crate) struct Setup {
     /// Whether the first submissions may run before the others are built. Programs expect all builds first.
     pub(crate) grades_early: bool,
     /// New adjustments, by the name of the submission. None removes the stored one.
-    pub(crate) adjustments: BTreeMap<String, Option<Adjustment>>,
+    pub(crate) adjustments: BTreeMap<String, Adjustments>,
 }
 
 impl Setup {

@@ -43,7 +43,7 @@ mod stored;
 mod student;
 mod terms;
 
-pub(crate) use scores::adjustment::{Adjustment, Change};
+pub(crate) use scores::adjustment::{Adjustment, Adjustments, Change};
 pub(crate) use scores::auto;
 pub(crate) use scores::cost::Cost;
 pub use scores::score::{Mark, State};
@@ -56,6 +56,7 @@ pub(crate) use {
     class_folder::{ClassFolder, folder_name},
     compiling::go::{added_files, own_files, write_remarks},
     compiling::go_libraries::download_libraries,
+    compiling::remarks::named,
     copying::{check_copy, copy_grade},
     explaining::Artist,
     grade_folder::{PUBLISHED, adopt, check_room, check_room_for_reports, grade_files},
@@ -64,9 +65,11 @@ pub(crate) use {
     processes::job::Job,
     program::{secret_mark, sources_of},
     roster::read_roster,
+    scores::resume::has_same_runs,
     shown::shown,
     sources::fingerprint,
     stored::{BuildConditions, Delivery, Details},
+    student::Origin,
     terms::class_file::ClassFile,
     terms::current::{ClassTerms, TestTerms},
     terms::decision::{Decision, RunDecision},

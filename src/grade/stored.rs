@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::compiling::go::is_go;
 use super::grade_folder::{ADJUSTMENT, GRADE, grade_files};
-use super::scores::adjustment::Adjustment;
+use super::scores::adjustment::{Adjustment, Adjustments};
 use super::scores::iterations::Iterations;
 use super::scores::ledger::{TRACES, empty, place_in, scoring, timeless};
 use super::scores::score::{Grade, Mark, State};
@@ -29,6 +29,9 @@ use crate::runner::internal::{Manifest, RunResult, Scoring, StoreError, StoredCa
 /// A release that only knows format 2 would ignore adjustments and count all tests, so only grades with these get format 3.
 const FORMAT: u32 = 3;
 const PLAIN_FORMAT: u32 = 2;
+
+/// The version of an `adjustment.json` with several adjustments. An earlier release would only apply the first.
+const SEVERAL_FORMAT: u32 = 4;
 
 /// The version of `class.json`. Format 1 had no terms. Earlier releases accept any file up to format 3, and would drop them.
 pub(super) const CLASS_FORMAT: u32 = 4;
@@ -88,7 +91,9 @@ impl Details {
 struct AdjustmentFile {
     format: u32,
     #[serde(flatten)]
-    adjustment: Adjustment,
+    first: Adjustment,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    further: Vec<Adjustment>,
 }
 
 #[derive(Default, Serialize, Deserialize)]
@@ -166,8 +171,9 @@ impl GradeFile {
     }
 }
 
-fn read_adjustment(folder: &Path) -> Result<Option<Adjustment>, StoreError> {
-    Ok(read_json::<AdjustmentFile>(&folder.join(ADJUSTMENT))?.map(|file| file.adjustment))
+fn read_adjustment(folder: &Path) -> Result<Adjustments, StoreError> {
+    let file = read_json::<AdjustmentFile>(&folder.join(ADJUSTMENT))?;
+    Ok(file.into_iter().flat_map(|file| [file.first].into_iter().chain(file.further)).collect())
 }
 
 /// Returns the mark of a test whose grading is unknown. It is hidden, so that it reveals nothing.
@@ -186,7 +192,11 @@ pub(super) fn read_json<T: DeserializeOwned>(path: &Path) -> Result<Option<T>, S
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
         text => text.map_err(|error| StoreError::Io { path: path.to_owned(), error })?,
     };
-    let newest = if path.ends_with("class.json") { CLASS_FORMAT } else { FORMAT };
+    let newest = match path.file_name().and_then(|name| name.to_str()) {
+        Some("class.json") => CLASS_FORMAT,
+        Some(ADJUSTMENT) => SEVERAL_FORMAT,
+        _ => FORMAT,
+    };
     match serde_json::from_str(&text).map_err(|error| unreadable(path, error))? {
         Head { format } if format <= newest => serde_json::from_str(&text).map_err(|error| unreadable(path, error)),
         Head { format } => Err(unreadable(path, format!("it has format {format}, which needs a later raftlab"))),
@@ -207,13 +217,20 @@ impl Grade {
     /// Writes what the runs in `folder` do not tell.
     pub(crate) fn save(&self, details: &Details, folder: &Path) -> Result<(), StoreError> {
         let own = grade_files(folder);
-        match self.adjustment.clone() {
-            Some(adjustment) => write_json(&own, ADJUSTMENT, &AdjustmentFile { format: FORMAT, adjustment })?,
+        match self.adjustments.split_first() {
+            Some((first, further)) => {
+                let format = if further.is_empty() { FORMAT } else { SEVERAL_FORMAT };
+                write_json(
+                    &own,
+                    ADJUSTMENT,
+                    &AdjustmentFile { format, first: first.clone(), further: further.to_vec() },
+                )?;
+            }
             None => own.remove(ADJUSTMENT).map_err(|error| StoreError::at(folder, error))?,
         }
         let counted = self.manifest.tests.iter().zip(&self.marks);
         let file = GradeFile {
-            format: if self.left_out.is_empty() && self.adjustment.is_none() { PLAIN_FORMAT } else { FORMAT },
+            format: if self.left_out.is_empty() && self.adjustments.is_empty() { PLAIN_FORMAT } else { FORMAT },
             details: details.clone(),
             program: self.manifest.program.clone(),
             score: self.final_score().map(Points::number),
@@ -325,7 +342,7 @@ impl Grade {
             marks,
             remarks: vec![],
             left_out: Default::default(),
-            adjustment: None,
+            adjustments: Adjustments::default(),
         }
     }
 }

@@ -24,6 +24,32 @@ pub(crate) struct Student {
 pub(crate) struct Origin {
     pub(crate) students: Vec<Student>,
     pub(crate) is_late: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) uploaded: Option<Uploaded>,
+}
+
+/// When a hand-in was uploaded.
+#[cfg(unix)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Uploaded {
+    /// The highest ID of its files. Canvas's download has no times, but later files have higher IDs.
+    CanvasFile(u64),
+    /// Milliseconds since 1970.
+    Time(u64),
+}
+
+#[cfg(unix)]
+impl Origin {
+    /// Compares the times of two uploads, if both have one of the same kind.
+    pub(crate) fn compare_uploads(&self, other: &Origin) -> Option<std::cmp::Ordering> {
+        match (self.uploaded?, other.uploaded?) {
+            (Uploaded::CanvasFile(own), Uploaded::CanvasFile(other)) | (Uploaded::Time(own), Uploaded::Time(other)) => {
+                Some(own.cmp(&other))
+            }
+            _ => None,
+        }
+    }
 }
 
 /// Returns the places in a roster of the students whose hand-in this is. `known` is what the download says about one of

@@ -14,6 +14,7 @@
 //! | `wording` | The language and the year of a report's reader |
 //! | `year` | The editions of the course, and their differences |
 //! | `edition` | Two of these differences: the numbering, and the labs around Raft |
+//! | `part_names`, `differences` | Another course's names of the parts, and its other differences |
 //! | `grading` | How tests are graded |
 //! | `policy` | What costs points |
 //! | `prospect` | What each test costs, and how often it finds a bug |
@@ -27,6 +28,7 @@
 //! `mistakes` are embedded, too.
 
 mod course;
+mod differences;
 mod edition;
 mod encoding;
 mod file;
@@ -36,6 +38,7 @@ mod handout;
 mod library;
 mod literal;
 mod mistakes;
+mod part_names;
 mod policy;
 mod prospect;
 mod select;
@@ -48,6 +51,7 @@ mod x_tests;
 #[cfg_attr(not(feature = "go"), expect(dead_code, reason = "only builds of Go need some differences"))]
 mod year;
 
+pub(crate) use differences::{Differences, Refusal};
 pub use edition::Edition;
 pub(crate) use edition::Services;
 pub(crate) use encoding::{read_text, utf8};
@@ -60,6 +64,7 @@ pub(crate) use handout::{chapters_for, handout_of};
 pub(crate) use library::option_text;
 pub(crate) use mistakes::mistakes_in;
 pub use mistakes::{Mistake, mistakes};
+pub(crate) use part_names::PartNames;
 #[cfg(feature = "grade")]
 pub(crate) use policy::{Charge, Clause, FailingRules, Offence, Percent, Policy, Preset, Statement};
 pub(crate) use prospect::Prospect;

@@ -5,7 +5,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::file::{self, Author, LabError, Source, Stated};
-use super::{Edition, Lab, Services};
+use super::{Edition, Lab, PartNames, Services};
 use crate::cluster::TesterSettings;
 
 /// The texts of lab files.
@@ -19,6 +19,9 @@ pub struct LabTexts {
     /// The settings of the staff's tester, if a grading has its repository.
     #[serde(default)]
     pub(crate) tester: Option<TesterSettings>,
+    /// The names of the course's parts. Lab files have their own.
+    #[serde(default, skip_serializing_if = "PartNames::is_empty")]
+    parts: PartNames,
 }
 
 impl LabTexts {
@@ -29,12 +32,16 @@ impl LabTexts {
     pub fn read(paths: &[impl AsRef<Path>], edition: Edition) -> Result<LabTexts, LabError> {
         let read = |path: &_| file::read(AsRef::as_ref(path)).map(|Source { name, text }| (name, text));
         let files = paths.iter().map(read).collect::<Result<_, _>>()?;
-        Ok(LabTexts { edition, services: Services::default(), files, tester: None })
+        Ok(LabTexts { edition, files, ..LabTexts::default() })
     }
 
     /// Chooses the labs around Raft.
     pub(crate) fn with(self, services: Services) -> LabTexts {
         LabTexts { services, ..self }
+    }
+
+    pub(crate) fn with_parts(self, parts: &PartNames) -> LabTexts {
+        if self.is_course() { LabTexts { parts: parts.clone(), ..self } } else { self }
     }
 
     /// Returns the course's labs of an edition.
@@ -60,7 +67,9 @@ impl LabTexts {
     /// If a text is invalid. The error contains the place, and what is allowed there.
     pub fn lab(&self) -> Result<Lab, LabError> {
         if self.is_course() {
-            return Ok(Lab::built_in(self.edition, self.services).clone());
+            let mut lab = Lab::built_in(self.edition, self.services).clone();
+            self.parts.apply(&mut lab);
+            return Ok(lab);
         }
         Lab::from_sources(self.sources().collect(), Author::User(self.services), self.edition)
     }

@@ -21,8 +21,8 @@ pub(crate) struct Year(u32);
 pub(crate) enum Mark {
     /// Raft has a test whose name contains this text.
     Test(&'static str),
-    /// Raft imports a package whose path ends with this text.
-    Import(&'static str),
+    /// Raft imports the package of the tester.
+    TesterPackage,
     /// Raft has a file with this name.
     File(&'static str),
     /// The code of another package contains this text.
@@ -37,7 +37,7 @@ const EDITIONS: &[(u32, &[Mark])] = &[
     (2022, &[Mark::Test("TestSnapshotAllCrash")]),
     (2023, &[Mark::Test("TestSnapshotInit")]),
     (2024, &[Mark::Test("TestSnapshotInit3D")]),
-    (2025, &[Mark::Import("/tester1")]),
+    (2025, &[Mark::TesterPackage]),
     // Without the course's files, the Rafts of 2025 and 2026 look alike. Their servers do not.
     (2026, &[Mark::File("proxy.go"), Mark::Code { folder: "kvsrv1", text: ".TesterClnt" }]),
 ];

@@ -89,12 +89,18 @@ impl Account<'_> {
         first_failures(tests, wanted).into_iter().map(|(result, ())| result).collect()
     }
 
-    /// Returns the lines that follow both verdicts: the course's tests that fail, the two limits, and the disabled rules.
+    /// Returns the lines that follow both verdicts: the differences from MIT's skeleton, the course's tests that fail, the two limits, and the disabled rules.
     pub(super) fn remarks(&self) -> Vec<String> {
         let rules = self.manifest.rule_set().unwrap_or(RuleSet::ALL);
         let reason = Vec::from_iter(self.reason().map(str::to_owned));
-        [reason, course_failures(self.summary), limits(self.summary, rules, None), disabled_rules(self.summary, rules)]
-            .concat()
+        [
+            reason,
+            self.summary.differences.sentences(),
+            course_failures(self.summary),
+            limits(self.summary, rules, None),
+            disabled_rules(self.summary, rules),
+        ]
+        .concat()
     }
 
     /// Names the mistakes in the order in which to fix them, each in one line of plain text.

@@ -308,6 +308,7 @@ impl Human {
         }
         lines.push(format!("seed {}, digest {}", summary.seed, summary.digest()));
         lines.extend(disabled_rules(summary, self.rules));
+        lines.extend(summary.differences.sentences().iter().map(|sentence| sentence.yellow().to_string()));
         lines.join("\n")
     }
 

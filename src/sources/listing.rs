@@ -29,6 +29,8 @@ pub struct Listing {
     /// The same folder, as this process finds it.
     root: PathBuf,
     files: BTreeMap<String, Arc<File>>,
+    /// The folder of Go's package `raft`. A course can give it any name.
+    raft_folder: Option<String>,
 }
 
 #[derive(Debug)]
@@ -61,7 +63,10 @@ impl Listing {
         files: impl Iterator<Item = (String, String, String, Syntax)>,
     ) -> Listing {
         let file = |(name, text, code, syntax)| (name, Arc::new(File { text, code, syntax: OnceLock::from(syntax) }));
-        Listing { folder: in_repository(folder), root: folder.to_owned(), files: files.map(file).collect() }
+        let files: BTreeMap<String, Arc<File>> = files.map(file).collect();
+        let of_raft = files.iter().find(|(_, file)| file.code.split_whitespace().take(2).eq(["package", "raft"]));
+        let raft_folder = of_raft.and_then(|(name, _)| Some(name.rsplit_once('/')?.0.to_owned()));
+        Listing { folder: in_repository(folder), root: folder.to_owned(), files, raft_folder }
     }
 
     /// Returns a hash of its folder and its files.
@@ -91,6 +96,7 @@ impl Listing {
             folder: in_repository(folder),
             root: folder.to_owned(),
             files: sources.into_iter().map(file).collect(),
+            raft_folder: None,
         }
     }
 
@@ -128,7 +134,14 @@ impl Listing {
     #[must_use]
     pub fn and(mut self, other: &Listing) -> Listing {
         self.files.extend(other.files.clone());
+        self.raft_folder = self.raft_folder.or_else(|| other.raft_folder.clone());
         Listing { folder: other.folder.clone(), root: other.root.clone(), ..self }
+    }
+
+    /// Returns whether a file is in the course's package for Raft, or below it.
+    pub(crate) fn is_in_raft(&self, file: &str) -> bool {
+        let Some((top, _)) = file.split_once('/') else { return false };
+        matches!(top, "raft" | "raft1") || self.raft_folder.as_deref() == Some(top)
     }
 
     /// Returns the names of all files.
@@ -211,7 +224,10 @@ impl Listing {
     }
 
     pub(crate) fn declared(&self, folder: &str, function: &str) -> Option<SourcePlace> {
-        let is_within = |name: &str| name.starts_with(folder) || name.split('/').any(|part| part.starts_with(folder));
+        let is_within = |name: &str| {
+            let is_renamed_raft = folder == "raft" && self.is_in_raft(name);
+            is_renamed_raft || name.starts_with(folder) || name.split('/').any(|part| part.starts_with(folder))
+        };
         let (file, found) = self.functions().find(|(file, own)| own.name == function && is_within(file))?;
         Some(SourcePlace::new(file, found.first))
     }
@@ -236,6 +252,14 @@ mod tests {
         assert_eq!([3, 6, 9, 11, 15].map(|number| line(number).is_guarded()), [false, false, true, false, true]);
         assert_eq!([3, 6].map(|number| line(number).is_in_helper()), [true, false]);
         assert_eq!(listing.declaration("src", "vote").as_deref(), Some("src/a.rs:5"));
+    }
+
+    #[test]
+    fn folder_of_raft_can_have_any_name() {
+        let files = [("api/a.go", "package raftapi"), ("consensus/a.go", "\npackage raft\n")];
+        let files = files.map(|(name, code)| (name.to_owned(), code.to_owned(), code.to_owned(), Syntax::default()));
+        let listing = Listing::default().and(&Listing::of_described(Path::new("/"), files.into_iter()));
+        assert_eq!(["consensus/log/b.go", "api/a.go"].map(|file| listing.is_in_raft(file)), [true, false]);
     }
 
     #[test]

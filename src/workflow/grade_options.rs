@@ -63,8 +63,8 @@ pub(crate) struct GradeArgs {
     #[arg(conflicts_with_all = ["prepare", "write_lab", "download_libraries", "partition"])]
     pub(super) student: Option<String>,
 
-    /// Change the score of --student by points or by a share: +2, -1.5 or -10%. This replaces an earlier adjustment, and
-    /// `none` removes it. It stays when the class or the student is graded again, and keeps its share of a new maximum.
+    /// Change the score of --student by points or by a share: +2, -1.5 or -10%. This replaces earlier adjustments, and
+    /// `none` removes them. It stays when the class or the student is graded again, and keeps its share of a new maximum.
     #[arg(long, value_name = "CHANGE", allow_hyphen_values = true, group = "adjustment", requires = "student")]
     pub(super) adjust: Option<String>,
 
@@ -76,6 +76,11 @@ pub(crate) struct GradeArgs {
     /// Why the score is adjusted. The feedback and the gradebook show this.
     #[arg(long, value_name = "TEXT", requires = "adjustment")]
     pub(super) reason: Option<String>,
+
+    /// Add this adjustment to the earlier ones, instead of replacing them. A score that is set applies first, then points, then
+    /// shares.
+    #[arg(long, requires = "adjustment")]
+    pub(super) keep_adjustments: bool,
 
     /// The name of the assignment in canvas.csv. The default names the parts.
     #[arg(long, value_name = "NAME")]
@@ -132,7 +137,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, default_value = DEFAULT_OUT, value_name = "DIR")]
     pub(crate) out: PathBuf,
 
-    /// Number of submissions and runs at the same time. The default is one per core.
+    /// Number of submissions and runs at the same time. The default is one per core, or fewer if memory is short.
     #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
     pub(crate) jobs: Option<u16>,
 

@@ -6,6 +6,7 @@
 //! | `options`, `grade_options`, `partition` | What the user has chosen, as far as these steps need it |
 //! | `cargo` | Finds, builds and starts a user's crate |
 //! | `folders` | Where campaigns and compiled solutions are kept |
+//! | `workers` | How many runs are played at the same time |
 //! | `error` | Exit codes, and errors that end a command |
 //! | `output` | Notes and warnings on the way. No other file here prints. |
 //! | `interrupt` | Ctrl-C and SIGTERM |
@@ -24,3 +25,4 @@ pub(crate) mod output;
 pub(crate) mod partition;
 pub(crate) mod student_crate;
 pub(crate) mod watch;
+pub(crate) mod workers;

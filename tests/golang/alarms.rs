@@ -58,13 +58,13 @@ fn each_package_can_have_its_own_module_and_commands_their_own_type() {
 }
 
 #[test]
-fn edited_network_is_named_beside_a_failure() {
+fn edited_network_is_named_beside_a_pass_and_a_failure() {
     let solution = Solution::new().with("raft/raft.go", "go rf.apply()", "");
     std::fs::create_dir(solution.0.path("src/labrpc")).expect("it can be made");
     let network =
         "package labrpc\ntype ClientEnd struct{}\nfunc (e *ClientEnd) Call(string, any, any) bool { return false }\n";
     solution.0.write("src/labrpc/labrpc.go", network);
-    assert!(!solution.test("initial-election").stderr.contains("ClientEnd.Call"));
+    solution.test("initial-election").says(0, &["ClientEnd.Call"]);
     solution.test("basic-agree").says(1, &["your tester differs from MIT's: ClientEnd.Call in labrpc/labrpc.go"]);
     solution.run(&["check", "basic-agree", "-n", "1"]).says(1, &["ClientEnd.Call"]);
 }

@@ -34,7 +34,7 @@ fn old_interface_plays_the_tests_of_its_file() {
             "(interface of 2016 and 2017)",
             "2 runs passed",
             "run them with `go test`: TestSameLeaderElection",
-            "which raftlab runs instead: TestInitialElection TestPersist1",
+            "which raftlab runs instead: TestInitialElection, TestPersist1",
             "2C/persist1 ",
         ],
     );

@@ -32,6 +32,7 @@ mod search;
 mod sequences;
 mod services;
 mod several;
+mod skeletons;
 mod steps;
 mod three_uses;
 mod toolchains;

@@ -202,6 +202,7 @@ fn canvas_gets_the_maximum_of_its_assignment() {
         "Student;ID;SIS User ID;Section;Quiz (6);Raft (7);Final Score\n  Points Possible;;;;15,00;100,00;(read only)";
     school.bench.write("canvas.csv", &format!("{head}\nDoe, Jane;11;;A;;;\nRoe, Rick;12;;A;;;\n"));
     grade("--roster canvas.csv").says(3, &["--assignment 'Raft (7)' --canvas-points 100"]);
+    grade("--assignment Raf").says(3, &["--assignment 'Raft (7)' --canvas-points 100"]);
     grade("--assignment Raft").says(3, &["`Raft` has 100 points in Canvas, but 15", "--canvas-points 100"]);
     grade("--canvas-points 0").says(2, &["expected points"]);
     assert!(!grade("--canvas-points 100").stderr.contains("in Canvas"));

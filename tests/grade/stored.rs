@@ -74,3 +74,11 @@ fn grades_of_recorded_releases_keep_their_scores_and_feedback() {
         assert!(feedback.contains("durable before visible") && feedback.contains("persist.go"), "{feedback}");
     }
 }
+
+#[test]
+fn late_work_in_the_class_of_another_release_gets_a_warning() {
+    let school = School::for_go();
+    common::copy_all(&Path::new(ROOT).join("tests/stored/releases/0.1.4/grades"), &school.bench.path("grades"));
+    common::copy_all(&Path::new(ROOT).join("labs/go/src"), &school.bench.path("late/src"));
+    school.graded("late --resume --dry-run --out grades").says(0, &["raftlab 0.1.4 has graded other students"]);
+}

@@ -33,7 +33,7 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, value_name = "SEED", value_parser = parse_seed, help_heading = "Tests and runs")]
     pub(in crate::cli) seed: Option<SeedChoice>,
 
-    /// Number of threads. The default is one per core.
+    /// Number of threads. The default is one per core, or fewer if memory is short.
     #[arg(short, long, value_name = "N", value_parser = parse_jobs, help_heading = "Tests and runs")]
     pub(in crate::cli) jobs: Option<u16>,
 
@@ -85,7 +85,7 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, conflicts_with_all = ["fail_fast", "no_fail_fast"], help_heading = "When to stop")]
     pub(in crate::cli) until_failure: bool,
 
-    /// Run tests until one has an error that is not among the solution's open problems. The known ones are only counted.
+    /// Run tests until one has an error that the solution's last results did not have. The known ones are only counted.
     #[arg(
         long,
         conflicts_with_all = ["fail_fast", "no_fail_fast", "max_fail", "until_failure", "failed", "verdict_only"],

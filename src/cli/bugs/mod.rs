@@ -10,7 +10,6 @@ use std::time::Duration;
 use super::args::BugsArgs;
 use crate::report::count;
 use crate::runner::Stop;
-use crate::workflow::campaign::plan::cores;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::gallery::findings::Findings;
 use crate::workflow::gallery::markdown::Page;
@@ -22,6 +21,7 @@ use crate::workflow::gallery::{matrix, root};
 use crate::workflow::interrupt::stop_on_ctrl_c;
 use crate::workflow::options::MessageFormat;
 use crate::workflow::output;
+use crate::workflow::workers::cores;
 use progress::Progress;
 
 pub(super) fn run(args: &BugsArgs) -> Result<Exit, Failed> {

@@ -146,11 +146,8 @@ impl Show {
         detail.extend(Verdicts::of(grade, is_told).text());
         let [earned, max] = [|mark: &Mark| mark.score, |mark: &Mark| mark.max]
             .map(|points| tests().map(|(_, mark)| points(mark)).sum::<Points>());
-        let mut score = charge.applied_to(earned);
-        if let Some(adjustment) = &grade.adjustment {
-            score = adjustment.change.applied_to(score, max);
-            detail.insert(0, adjustment.change.to_string());
-        }
+        let score = grade.adjustments.applied_to(charge.applied_to(earned), max);
+        detail.splice(0..0, grade.adjustments.iter().map(|adjustment| adjustment.change.to_string()));
         format!("{}  {score} of {max}  {}", grade.name, detail.join("; ")).trim_end().to_owned()
     }
 }

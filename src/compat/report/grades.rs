@@ -8,7 +8,7 @@ use crate::report::{ClassroomContext, Gradebook, ReplayCommand, Row, internal as
 
 fn gradebook(grades: &[grade::internal::Grade]) -> Gradebook<'_> {
     let row = |grade| Row { grade, students: vec![], is_late: false, diagrams: vec![] };
-    Gradebook { rows: grades.iter().map(row).collect(), absent: vec![] }
+    Gradebook { rows: grades.iter().map(row).collect(), ..Gradebook::default() }
 }
 
 fn place_in<T>(all: &[T], one: &T) -> usize {

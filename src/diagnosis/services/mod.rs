@@ -48,6 +48,7 @@ use crate::cluster::{Factory, LabKind};
 use crate::fact::Terms;
 use crate::lab::Test;
 use crate::runner::internal::{FinalState, States};
+use crate::sources::Listing;
 use crate::trace::internal::{Event, Sink};
 
 /// A handler that polls, or that stalls, has seen its result after this time.
@@ -72,7 +73,7 @@ pub(super) struct ServiceRecord {
 
 impl ServiceRecord {
     /// Returns none for a test of Raft alone.
-    pub(super) fn of(test: &Test, factory: &Arc<dyn Factory>) -> Option<ServiceRecord> {
+    pub(super) fn of(test: &Test, factory: &Arc<dyn Factory>, listing: &Listing) -> Option<ServiceRecord> {
         test.service()?;
         // Up to 2024, the shard controller is another service than the test is about.
         let skips_first_group = test.lab() == LabKind::Sharded;
@@ -83,7 +84,7 @@ impl ServiceRecord {
             is_in_go: factory.terms() != Terms::Rust,
             calls: Calls::default(),
             operations: Operations::new(test.servers, skips_first_group, factory.clone()),
-            paths: Paths::new(if skips_first_group { test.servers } else { 0 }),
+            paths: Paths::new(if skips_first_group { test.servers } else { 0 }, listing.clone()),
             interfaces: Interfaces::default(),
             states: States::new(test.servers),
             transfers: Transfers::new(test.servers),

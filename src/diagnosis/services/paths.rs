@@ -10,7 +10,7 @@ use crate::cluster::Waiter;
 use crate::diagnosis::explainer::Explainer;
 use crate::runner::Actor;
 use crate::runner::internal::{Change, Diagnosis, Location};
-use crate::sources::Line;
+use crate::sources::{Line, Listing};
 use crate::trace::Awaited;
 use crate::trace::internal::{Access, ClientMessage, Crossing, CrossingKind, Effect, Event, Sink, Stack, Usage, Work};
 
@@ -29,6 +29,7 @@ pub(super) struct Paths {
     pub(super) starts: BTreeMap<Incarnation, Vec<Access>>,
     /// The servers below this number only have the configuration, and another service than the test is about.
     first_server: usize,
+    listing: Listing,
     /// All statements that have run.
     pub(super) places: BTreeSet<SourcePlace>,
     /// The statement that takes messages from Raft.
@@ -53,8 +54,8 @@ pub(super) struct Stall {
 }
 
 impl Paths {
-    pub(super) fn new(first_server: usize) -> Paths {
-        Paths { first_server, ..Paths::default() }
+    pub(super) fn new(first_server: usize, listing: Listing) -> Paths {
+        Paths { first_server, listing, ..Paths::default() }
     }
 
     fn begin(&mut self, server: Option<Incarnation>, work: Work) {
@@ -112,8 +113,11 @@ impl Sink for Paths {
             }
             Event::Executed { server, act } if server.server.number() >= self.first_server => match &act.effect {
                 Effect::Runs(accesses) => {
-                    let own = accesses.iter().filter(|access| !access.stack[0].is_in_raft());
-                    own.for_each(|access| self.add(Some(server), access));
+                    for access in accesses.iter() {
+                        if !self.listing.is_in_raft(&access.stack[0].file) {
+                            self.add(Some(server), access);
+                        }
+                    }
                 }
                 Effect::Applies(taker) if !taker.is_empty() => {
                     self.has_several_takers |= self.taker.first().is_some_and(|known| *known != taker[0]);

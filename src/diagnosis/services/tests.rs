@@ -40,7 +40,7 @@ impl Story {
             is_in_go: true,
             calls: Calls::default(),
             operations: Operations::new(1, true, Arc::new(Submission::raft(|_| unreachable!("no server runs")))),
-            paths: Paths::new(1),
+            paths: Paths::new(1, Default::default()),
             interfaces: Default::default(),
             states: States::new(1),
             final_state: FinalState::default(),

@@ -16,16 +16,18 @@ use super::settings::Settings;
 use super::sources::Sources;
 use super::toolchain::{OLDEST, Toolchain, advice, errors_of, output_of, with_language};
 use super::trouble::Trouble;
+use super::unmodified::unmodified;
 use super::vet::Vet;
 use super::workspace::{Workspace, join_modules};
-use super::{compiler, guest, list, other_systems, rewriter, runtime};
+use super::{compiler, glue, guest, list, other_systems, rewriter, runtime};
 use crate::cluster::LabKind;
 use crate::golang::Solution;
 use crate::golang::coverage::assembly::Assembly;
 use crate::golang::coverage::blocks::{Block, blocks};
 use crate::golang::debugger::{LineProbe, Probes};
+use crate::golang::find::comparison::GLUE_HINT;
 use crate::golang::find::module::name_in_listing;
-use crate::golang::find::source::{Source, pattern, sources};
+use crate::golang::find::source::{Source, is_test, pattern, sources};
 use crate::golang::find::tester;
 use crate::lab::Year;
 use crate::sources::Syntax;
@@ -126,6 +128,9 @@ impl Build {
         tell: &mut dyn FnMut(String),
     ) -> Result<Build, Trouble> {
         let Settings { mut names, library, .. } = Settings::of(solution)?;
+        if let Some(refusal) = solution.refusal(part) {
+            return Err(Trouble::GoFailed(refusal.to_string()));
+        }
         if solution.replaces_raft_in(part) {
             // They describe the student's Raft.
             names.clear();
@@ -186,7 +191,7 @@ impl Build {
     pub(in crate::golang) fn code_digest(&self) -> Option<String> {
         self.digest()?;
         let language = self.solution.module().or_else(|| self.solution.package_module()).map(|module| module.language);
-        let mut all = format!("{:?}", (language, &self.environment, &self.names));
+        let mut all = format!("{:?}", (language, &self.environment, &self.names)) + &self.solution.skeleton.glue_text;
         for (name, text) in &self.sources.files {
             all += name;
             all += &Source::new(text.clone()).tokens(0..text.len());
@@ -529,6 +534,16 @@ impl Build {
         if is_replaced && let Some(problem) = missing_additions(&self.solution, &errors) {
             return Err(Trouble::GoFailed(problem));
         }
+        if self.solution.only_lacks_its_tester(&errors) {
+            return Err(Trouble::GoFailed(format!(
+                "raftlab's tester lacks something that yours has:\n{errors}\n{GLUE_HINT}."
+            )));
+        }
+        if let Some(glue) = &self.solution.skeleton.glue
+            && errors.split(':').next().is_some_and(|file| file.ends_with(glue) || file.ends_with(glue::COPY))
+        {
+            return not_the_students(&format!("the glue in {glue} does not compile with this code"));
+        }
         // Three experiments show whose fault it is.
         if self.build_without_solution()?.is_some() {
             return not_the_students(&format!(
@@ -548,17 +563,19 @@ impl Build {
             );
         }
         let in_program = pattern!(r"(?m)^_raftlab.cmd.\w+.main\.go:\d+:\d+");
-        if !in_program.is_match(&errors)
-            && errors_of(self.in_module("build").args(self.solution.packages(self.part)))?.is_none()
-        {
+        // Since 2025, the course's own calls are not in its test files, so `go build` checks them.
+        let has_own_calls = self.solution.has_tester_package() && self.has_files_of_tester();
+        if (has_own_calls || !in_program.is_match(&errors)) && self.builds_without_raftlab()? {
             if is_replaced {
                 return not_the_students(&format!(
                     "{NOT_POSSIBLE}: `go build` accepts the service with your own Raft, so test with that. With the reference"
                 ));
             }
-            return not_the_students(
-                "`go build` accepts the solution, but it uses something that raftlab's tester or WebAssembly lacks",
-            );
+            let hint = self.solution.has_tester_package().then(|| format!("\n{GLUE_HINT}."));
+            return Err(Trouble::GoFailed(format!(
+                "`go build` accepts the solution, but it uses something that raftlab's tester or WebAssembly lacks:\n{errors}{}",
+                hint.unwrap_or_default()
+            )));
         }
         let mut told = in_program.replace_all(&errors, "where the course's tester calls your code").into_owned();
         if self.part == LabKind::Raft && in_program.is_match(&errors) {
@@ -568,6 +585,23 @@ impl Build {
             told.push_str("\nthis build has the reference Raft, which only has the course's interface");
         }
         Err(Trouble::Compile(told))
+    }
+
+    fn has_files_of_tester(&self) -> bool {
+        let files = sources(&self.solution.packages(self.part)[0]);
+        files.iter().any(|(file, source)| !is_test(file) && tester::contains(file, source))
+    }
+
+    /// Returns whether `go build` accepts the files as they are.
+    fn builds_without_raftlab(&self) -> Result<bool, Trouble> {
+        // raftlab's own `go.mod` then lacks the libraries of the course's tester.
+        let is_reduced = self.sources.libraries.is_empty() && self.workspace.is_none();
+        let mut build = if is_reduced && self.solution.module().is_some() {
+            unmodified("build", &self.solution, &self.go, &self.folder)?
+        } else {
+            self.in_module("build")
+        };
+        Ok(errors_of(build.args(self.solution.packages(self.part)))?.is_none())
     }
 
     /// Builds the module in `guest` alone, and returns the errors.

@@ -4,10 +4,12 @@
 //! |---|---|
 //! | `compile` | runs `go build`, and finds out whose fault an error is |
 //! | `proof` | shows with the unmodified Go that a solution does not compile |
+//! | `unmodified` | runs Go without raftlab's changes |
 //! | `libraries` | downloads what a module requires |
 //! | `toolchain`, `runtime` | the version of Go, and the patches for it |
 //! | `compiler` | Go's compiler with `-race` |
 //! | `sources` | all files of a build, from `guest` and from the solution |
+//! | `glue` | a teacher's code for another skeleton |
 //! | `reference` | raftlab's Raft, to replace the student's |
 //! | `paths` | import paths |
 //! | `home` | the folder and the files that a program sees |
@@ -26,6 +28,7 @@
 mod adapter;
 pub(super) mod compile;
 pub(super) mod compiler;
+mod glue;
 pub(super) mod guest;
 pub(super) mod home;
 pub(super) mod leftovers;
@@ -44,5 +47,6 @@ pub(super) mod settings;
 mod sources;
 pub(super) mod toolchain;
 pub(super) mod trouble;
+mod unmodified;
 mod vet;
 mod workspace;

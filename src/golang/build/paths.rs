@@ -11,7 +11,7 @@ use crate::golang::find::source::sources;
 const NAMELESS: &str = "6.824";
 
 /// The course's packages that raftlab replaces, wherever a solution imports them from.
-pub(super) const REPLACED: [&str; 4] = ["kvtest1", "labgob", "labrpc", "tester1"];
+const REPLACED: [&str; 4] = ["kvtest1", "labgob", "labrpc", "tester1"];
 
 /// The name of the folder `guest/raftlab` in the solution's module. Users keep the program `raftlab` beside their packages.
 pub(super) const GUEST: &str = "_raftlab";
@@ -47,15 +47,21 @@ impl<'a> Paths<'a> {
 
     /// Returns the folder of a package that used to be a part of Raft.
     pub(super) fn since_2025(&self, name: &str) -> PathBuf {
-        self.solution.root.join(if self.solution.has_tester_package() { name } else { &self.solution.package })
+        let solution = self.solution;
+        if solution.has_tester_package() { solution.path(name) } else { solution.root.join(&solution.package) }
+    }
+
+    /// Returns MIT's name of the package at the end of a path, if raftlab replaces that.
+    pub(super) fn replaced_at(&self, path: impl AsRef<Path>) -> Option<&'static str> {
+        REPLACED.into_iter().find(|name| path.as_ref().ends_with(self.solution.skeleton.folder(name)))
     }
 
     /// Returns the folder of a package that a file in the folder `from` imports, if it belongs to the solution. This
     /// includes imports from the time before Go modules.
     pub(super) fn target(&self, import: &str, from: &Path) -> Option<PathBuf> {
         let root = &self.solution.root;
-        if let Some(name) = import.rsplit('/').next().filter(|name| REPLACED.contains(name)) {
-            return Some(root.join(name));
+        if let Some(name) = self.replaced_at(import) {
+            return Some(self.solution.path(name));
         }
         if self.is_renamed_network(import) {
             return Some(root.join("labrpc"));
@@ -130,7 +136,7 @@ impl<'a> Paths<'a> {
                     root.join(package)
                 }
                 "solution/shardctrler" => root.join(self.solution.controller_folder()?),
-                other => root.join(other.trim_start_matches("solution/")),
+                other => self.solution.path(other.trim_start_matches("solution/")),
             })
         })
     }

@@ -12,10 +12,12 @@ use std::io::ErrorKind;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
 
 use crate::cluster::library::{ELECTION_TIMEOUTS, Feature, Offer};
 use crate::golang::Solution;
+use crate::golang::find::skeleton::{SETTINGS, settings_file};
 use crate::lab::{Source, option_text, read_text};
 
 /// The variables in Figure 2, and the arguments and results of the RPCs.
@@ -53,6 +55,9 @@ pub(in crate::golang) struct Settings {
     #[serde(default, deserialize_with = "dotted")]
     pub(super) names: BTreeMap<String, String>,
     pub(in crate::golang) library: Option<LibrarySettings>,
+    /// The search for the solution has read this table.
+    #[serde(rename = "skeleton")]
+    _skeleton: Option<IgnoredAny>,
     #[serde(rename = "format")]
     _format: Option<u32>,
 }
@@ -147,6 +152,9 @@ impl Settings {
     /// # Errors
     /// If the file cannot be read, or contains an unknown name.
     pub(in crate::golang) fn of(solution: &Solution) -> Result<Settings, WrongSettings> {
+        if let Some(error) = &solution.skeleton.error {
+            return Err(WrongSettings(error.clone()));
+        }
         let file = Settings::file(solution);
         let wrong = |problem: String| WrongSettings(format!("{}: {problem}", file.display()));
         let text = match read_text(&file) {
@@ -164,12 +172,11 @@ impl Settings {
     }
 
     fn file(solution: &Solution) -> PathBuf {
-        let beside_adapter = solution.root.join(&solution.package).join("raftlab.toml");
+        let beside_adapter = solution.root.join(&solution.package).join(SETTINGS);
         if solution.has_adapter() && beside_adapter.exists() {
             return beside_adapter;
         }
-        let module = solution.module().map(|module| module.file);
-        module.unwrap_or_else(|| solution.root.join("go.mod")).with_file_name("raftlab.toml")
+        settings_file(&solution.root)
     }
 
     fn check(&self) -> Result<(), String> {

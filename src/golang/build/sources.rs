@@ -5,13 +5,15 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use super::glue::Glue;
 use super::overlay::Overlay;
-use super::paths::{Paths, REPLACED};
+use super::paths::Paths;
 use super::rewriter::{Borrowed, File, Hooks, Package, Request, Rewritten, rewrite};
 use super::toolchain::{OLDEST, Toolchain};
 use super::trouble::Trouble;
 use super::{guest, reference};
 use crate::cluster::LabKind;
+use crate::golang::find::skeleton::{TESTER, stem};
 use crate::golang::find::source::{Source, go_files, is_test, sources};
 use crate::golang::find::tester::{self, TESTER_ONLY};
 
@@ -48,8 +50,8 @@ impl Sources {
         if paths.solution.has_adapter() {
             return Ok(Sources::of_adapter(paths));
         }
-        let mut all = Sources::default();
-        let (mut folders, mut packages): (Vec<PathBuf>, Vec<Package>) = packages(paths, lab).into_iter().unzip();
+        let (mut all, glue) = (Sources::default(), Glue::of(paths, lab));
+        let (mut folders, mut packages): (Vec<PathBuf>, Vec<Package>) = packages(paths, lab, &glue).into_iter().unzip();
         for file in folders.iter().flat_map(|folder| go_files(folder)) {
             all.overlay.hide(file);
         }
@@ -63,7 +65,9 @@ impl Sources {
                 .for_each(|file| all.overlay.hide(file));
         }
         // Only the imports of raftlab's own packages change, so they can all count as one.
-        let added = guest::files("raftlab/").map(|(name, text)| guest_file(paths, name.to_owned(), text)).collect();
+        let added = guest::files("raftlab/")
+            .map(|(name, text)| guest_file(paths, name.to_owned(), &glue.with_calls(text)))
+            .collect();
         folders.push(paths.guest());
         packages.push(Package { added, ..Package::default() });
 
@@ -99,7 +103,7 @@ impl Sources {
         self.may_read_flags |= source.imports.iter().any(|import| import == "flag" || import == "testing");
         let foreign = source.imports.into_iter().filter(|import| paths.target(import, folder).is_none());
         self.libraries.extend(foreign.filter(|import| paths.is_library(import)));
-        if name != OWN_PERSISTER && !REPLACED.iter().any(|name| folder.ends_with(name)) {
+        if name != OWN_PERSISTER && paths.replaced_at(folder).is_none() {
             self.packages.insert(paths.import(folder));
             self.files.insert(paths.import(&file)[paths.module.len() + 1..].to_owned(), source.text);
         }
@@ -113,7 +117,7 @@ fn is_reference(paths: &Paths<'_>, lab: LabKind, folder: &Path) -> bool {
 }
 
 /// Reads all packages of the solution that a lab needs.
-fn packages(paths: &Paths<'_>, lab: LabKind) -> BTreeMap<PathBuf, Package> {
+fn packages(paths: &Paths<'_>, lab: LabKind, glue: &Glue<'_>) -> BTreeMap<PathBuf, Package> {
     let solution = paths.solution;
     let root = &solution.root;
     let mut open = solution.packages(lab);
@@ -123,7 +127,7 @@ fn packages(paths: &Paths<'_>, lab: LabKind) -> BTreeMap<PathBuf, Package> {
         open.extend([root.join(&solution.package), paths.since_2025("raftapi")]);
     }
     if lab.is_go_only() && solution.has_tester_package() {
-        open.extend([root.join("kvtest1"), root.join("kvsrv1/rpc")]);
+        open.extend([solution.path("kvtest1"), solution.path("kvsrv1/rpc")]);
     }
 
     let mut packages = BTreeMap::new();
@@ -132,13 +136,13 @@ fn packages(paths: &Paths<'_>, lab: LabKind) -> BTreeMap<PathBuf, Package> {
         let package = unread.insert(if is_reference(paths, lab, &folder) {
             reference_package(paths, &folder)
         } else {
-            read(paths, &folder, folder == tested, &mut open)
+            read(paths, glue, &folder, folder == tested, &mut open)
         });
         if lab == LabKind::Machine && folder == tested {
             package.added.push(guest_file(
                 paths,
                 "raftlab_counter.go".to_owned(),
-                guest::text("solution/kvraft1/rsm/counter.go"),
+                &glue.with_calls(guest::text("solution/kvraft1/rsm/counter.go")),
             ));
         }
         if folder == paths.persister() {
@@ -146,7 +150,7 @@ fn packages(paths: &Paths<'_>, lab: LabKind) -> BTreeMap<PathBuf, Package> {
         }
         // The hooks import these two.
         if !folder.ends_with("labgob") && !folder.ends_with("labrpc") {
-            let is_of_course = ["shardcfg", "tester1", "kvtest1"].iter().any(|name| folder.ends_with(name));
+            let is_of_course = folder.ends_with("shardcfg") || paths.replaced_at(&folder).is_some();
             let is_of_service = !is_of_course && !folder.starts_with(root.join(&solution.package));
             package.hooks = Some(Hooks {
                 is_below_service: lab != LabKind::Raft && folder == root.join(&solution.package),
@@ -166,18 +170,20 @@ fn reference_package(paths: &Paths<'_>, folder: &Path) -> Package {
 }
 
 /// Reads a package, and adds the folders that the student's files import to `imported`.
-fn read(paths: &Paths<'_>, folder: &Path, is_tested: bool, imported: &mut Vec<PathBuf>) -> Package {
+fn read(paths: &Paths<'_>, glue: &Glue<'_>, folder: &Path, is_tested: bool, imported: &mut Vec<PathBuf>) -> Package {
     let mut files = sources(folder);
     // `go test` only compiles the tests of the package that it tests.
     files.retain(|(file, source)| !is_test(file) || is_tested && !source.package().ends_with("_test"));
     // Until 2024, `labgob` is the student's. If its checks have been removed, raftlab's must not fail.
     let has_checks = || files.iter().any(|(_, source)| source.code.contains("checkDefault(e)"));
     let is_own = folder.ends_with("labgob") && !files.is_empty() && !has_checks();
-    let replaced = REPLACED.iter().find(|name| folder.ends_with(name) && !is_own);
+    let replaced = paths.replaced_at(folder).filter(|_| !is_own);
 
     let name_of = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let name = name_of(folder).trim_end_matches('1').to_owned();
-    let mut package = Package { name, path: paths.import(folder), ..Package::default() };
+    let name = stem(paths.solution.skeleton.usual_folder(&name_of(folder))).to_owned();
+    let declared = files.first().map_or(&*name, |(_, source)| source.package());
+    let added = Vec::from_iter(glue.file_for(folder, declared));
+    let mut package = Package { name, path: paths.import(folder), added, ..Package::default() };
     for (path, source) in files {
         let is_students =
             if replaced.is_some() { path.ends_with(PERSISTER) } else { !tester::contains(&path, &source) };
@@ -191,7 +197,8 @@ fn read(paths: &Paths<'_>, folder: &Path, is_tested: bool, imported: &mut Vec<Pa
     }
     if let Some(replaced) = replaced {
         for (name, text) in guest::files(&format!("{replaced}/")).filter(|(name, _)| *name != PERSISTER) {
-            package.added.push(guest_file(paths, format!("raftlab_{name}"), text));
+            let text = if replaced == TESTER { glue.without_replaced(text) } else { text.to_owned() };
+            package.added.push(guest_file(paths, format!("raftlab_{name}"), &text));
         }
     }
     package
@@ -199,11 +206,6 @@ fn read(paths: &Paths<'_>, folder: &Path, is_tested: bool, imported: &mut Vec<Pa
 
 /// Returns a file from `guest` as a part of the student's module.
 fn guest_file(paths: &Paths<'_>, name: String, text: &str) -> File {
-    let mut text = text.to_owned();
-    if paths.solution.year().is_some_and(|year| year.has_processes()) && name.ends_with("main.go") {
-        text = text.replace("kvraft.StartKVServer, boot", "kvraft.NewServer, boot");
-        text = text.replace("shardgrp.StartServerShardGrp", "shardgrp.NewServer");
-    }
-    let Source { text, imports, .. } = Source::new(text);
+    let Source { text, imports, .. } = Source::new(text.to_owned());
     File { name, text, imports: paths.of_guest(&imports) }
 }

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use super::interface::{ADAPTER, TINYKV};
+use super::skeleton::Skeleton;
 use super::solution::Solution;
 use super::source::{Source, pattern};
 use crate::lab::Year;
@@ -37,6 +38,7 @@ impl Solution {
             services: vec![],
             labs: vec![],
             has_reference_raft: false,
+            skeleton: Skeleton::default(),
         })
     }
 

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::edition::year_of;
 use super::labs::is_skeleton;
+use super::skeleton::{RAFT, SETTINGS, Skeleton, stem};
 use super::solution::imports_network;
 use super::source::{Source, is_test};
 use crate::cluster::LabKind;
@@ -29,7 +30,7 @@ const SINCE_2025: [(&str, &str); 7] = [
 ];
 
 /// The files that belong beside the packages.
-const OF_MODULE: [&str; 3] = ["go.mod", "go.sum", "raftlab.toml"];
+const OF_MODULE: [&str; 3] = ["go.mod", "go.sum", SETTINGS];
 
 fn source(bytes: &[u8]) -> Source {
     Source::new(String::from_utf8_lossy(bytes).into_owned())
@@ -57,19 +58,24 @@ pub(crate) fn raft_in(files: &Files) -> Option<Raft> {
         let own = files.iter().filter(|(path, _)| is_go(path) && path.parent() == Some(Path::new(package)));
         let sources: Vec<(PathBuf, Source)> = own.map(|(path, bytes)| (path.clone(), source(bytes))).collect();
         let is_started = !is_skeleton(LabKind::Raft, &sources);
-        imports_network(&sources).then(|| Raft { services: year_of(&sources, None).services(), is_started })
+        imports_network(&sources)
+            .then(|| Raft { services: year_of(&sources, None, &Skeleton::default()).services(), is_started })
     };
-    ["raft", "raft1"].into_iter().filter_map(raft).max_by_key(|raft| raft.is_started)
+    let folders: BTreeSet<&str> = files.keys().filter_map(|path| path.parent()?.to_str()).collect();
+    let is_usual = |folder: &&str| ["raft", RAFT].contains(folder);
+    let has_usual = folders.iter().any(is_usual);
+    let meant = folders.into_iter().filter(|folder| if has_usual { is_usual(folder) } else { stem(folder) == "raft" });
+    meant.filter_map(raft).max_by_key(|raft| raft.is_started)
 }
 
 /// Moves the Go files at the top into the folders of their packages. If that is one folder, their data files follow.
-pub(crate) fn into_packages(files: Files, skeleton: &Files) -> Files {
+pub(crate) fn into_packages(files: Files, skeleton: &Files, settings: &Skeleton) -> Files {
     let is_new = |bytes: &Vec<u8>| source(bytes).imports.iter().any(|import| import.ends_with("/tester1"));
-    let is_raft1 = skeleton.keys().any(|path| path.starts_with("raft1")) || files.values().any(is_new);
+    let is_raft1 = skeleton.keys().any(|path| path.starts_with(settings.folder(RAFT))) || files.values().any(is_new);
     let folder_of = |bytes: &[u8]| {
         let source = source(bytes);
-        PathBuf::from(match source.package() {
-            "raft" if is_raft1 => "raft1",
+        settings.path(match source.package() {
+            "raft" if is_raft1 => RAFT,
             package => {
                 SINCE_2025.iter().find(|(name, _)| is_raft1 && *name == package).map_or(package, |(_, folder)| folder)
             }
@@ -105,6 +111,34 @@ pub(crate) fn on_skeleton(mut files: Files, skeleton: &Files) -> Files {
     files
 }
 
+/// Gives a hand-in the teacher's `[skeleton]` and glue instead of its own. Returns the paths of the files that this adds.
+pub(crate) fn impose(files: &mut Files, settings: &Skeleton) -> Vec<PathBuf> {
+    let table = |bytes: &[u8]| String::from_utf8_lossy(&lab::utf8(bytes)).parse::<toml::Table>().ok();
+    for (_, bytes) in files.iter_mut().filter(|(path, _)| path.ends_with(SETTINGS)) {
+        // The build reports a file that is no TOML.
+        if let Some(mut own) = table(bytes)
+            && own.remove("skeleton").is_some()
+        {
+            *bytes = own.to_string().into();
+        }
+    }
+    if !settings.is_stated {
+        return vec![];
+    }
+    let stated = toml::Table::try_from(settings).expect("it consists of tables, texts and numbers");
+    let has_top = |name: &str| files.keys().any(|path| path.starts_with(name));
+    let is_in_src = has_top("src/go.mod") || has_top("src") && !has_top("go.mod");
+    let file = Path::new(if is_in_src { "src" } else { "" }).join(SETTINGS);
+    let bytes = files.entry(file.clone()).or_default();
+    if let Some(mut own) = table(bytes) {
+        own.insert("skeleton".to_owned(), stated.into());
+        *bytes = own.to_string().into();
+    }
+    let glue = settings.glue.as_ref().map(|name| file.with_file_name(name));
+    files.extend(glue.clone().map(|path| (path, settings.glue_text.clone().into())));
+    Vec::from_iter(glue)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -123,7 +157,7 @@ mod tests {
         ]);
         let own = [("raft.go", "package raft\nfunc init() {}"), ("debug.go", "// x\npackage raft\nfunc DPrintf() {}")];
         let own = [&own[..], &[("times.json", "{}"), ("go.mod", "module own")]].concat();
-        let whole = on_skeleton(into_packages(files(&own), &skeleton), &skeleton);
+        let whole = on_skeleton(into_packages(files(&own), &skeleton, &Skeleton::default()), &skeleton);
         let paths: Vec<_> = whole.keys().map(|path| path.to_string_lossy().replace('\\', "/")).collect();
         assert_eq!(paths, ["go.mod", "raft1/debug.go", "raft1/raft.go", "raft1/server.go", "raft1/times.json"]);
         assert_eq!(whole[Path::new("raft1/raft.go")], own[0].1.as_bytes());

@@ -120,6 +120,7 @@ mod tests {
                 is_started: true,
                 services: vec![],
                 labs: vec![],
+                skeleton: Default::default(),
             }
             .adapt(&mut lab);
             lab.tests().any(|test| test.has(Variant::KeepsLeader))

@@ -11,11 +11,13 @@ use crate::lab::{Lab, Test};
 
 /// How the tests of one lab differ from MIT's.
 #[derive(Default)]
-pub(crate) struct Deviations {
+pub(super) struct Deviations {
     /// The tests that raftlab does not have.
-    pub(crate) added: Vec<String>,
+    pub(super) added: Vec<String>,
     /// The tests with other steps, each with raftlab's name and that in the file.
-    pub(crate) changed: Vec<(String, String)>,
+    pub(super) changed: Vec<(String, String)>,
+    /// Raftlab's names of the tests that the files lack. It is empty if they have none of MIT's, like most hand-ins.
+    pub(super) missing: Vec<String>,
 }
 
 /// The code of all that the test files of a package declare.
@@ -58,7 +60,7 @@ fn uses(function: &str, names: &BTreeSet<&str>) -> bool {
 
 impl Solution {
     /// Compares the tests in the packages of a lab with MIT's.
-    pub(crate) fn deviations(&self, lab: LabKind) -> Deviations {
+    pub(super) fn deviations(&self, lab: LabKind) -> Deviations {
         let usual = Lab::built_in(self.numbering(), self.surroundings());
         let mut of_edition = usual.clone();
         self.year().inspect(|year| year.adapt(&mut of_edition));
@@ -66,6 +68,7 @@ impl Solution {
         let known: Vec<&Test> = all.filter(|test| test.lab() == lab && test.info.is_of_course()).collect();
 
         let (packages, syllabus, mut deviations) = (self.packages(lab), self.syllabus(), Deviations::default());
+        let mut present = BTreeSet::new();
         for package in packages.iter().filter(|package| package.starts_with(&packages[0])) {
             let files = sources(package);
             let files = TestFiles::among(&files);
@@ -78,6 +81,7 @@ impl Solution {
                 let code = files.0[name];
                 match known.iter().find(is_played_as) {
                     Some(test) => {
+                        present.insert(&test.info.name);
                         let is_same = is_of_mit(&test.info.course_name, code).max(is_of_mit(name, code));
                         if is_same == Some(false) || uses(code, &helpers) {
                             deviations.changed.push((test.info.name.clone(), name.to_owned()));
@@ -88,6 +92,11 @@ impl Solution {
                     None => deviations.added.push(name.to_owned()),
                 }
             }
+        }
+        if !present.is_empty() {
+            let of_lab = of_edition.tests().filter(|test| test.lab() == lab && test.info.is_of_course());
+            deviations.missing =
+                of_lab.map(|test| test.info.name.clone()).filter(|name| !present.contains(name)).collect();
         }
         deviations
     }

@@ -2,22 +2,26 @@
 
 use std::path::{Path, PathBuf};
 
+use super::skeleton::Skeleton;
 use super::source::{Source, is_test, sources};
 use crate::lab::{Mark, Year};
 
 /// Returns the edition of the Raft package that has these files. `root` is the folder with the other packages, if there is one.
-pub(super) fn year_of(files: &[(PathBuf, Source)], root: Option<&Path>) -> Year {
-    let imports = |end: &str| files.iter().flat_map(|(_, source)| &source.imports).any(|import| import.ends_with(end));
+pub(super) fn year_of(files: &[(PathBuf, Source)], root: Option<&Path>, skeleton: &Skeleton) -> Year {
+    if let Some(edition) = skeleton.edition {
+        return Year::of(edition);
+    }
+    let imports_tester = skeleton.tester_in(files).is_some();
     let is_present = |mark: &Mark| match *mark {
         Mark::Test(name) => files.iter().any(|(file, source)| is_test(file) && source.text.contains(name)),
-        Mark::Import(end) => imports(end),
+        Mark::TesterPackage => imports_tester,
         Mark::File(name) => files.iter().any(|(file, _)| file.ends_with(name)),
-        Mark::Code { folder, text } => {
-            root.is_some_and(|root| sources(&root.join(folder)).iter().any(|(_, source)| source.code.contains(text)))
-        }
+        Mark::Code { folder, text } => root.is_some_and(|root| {
+            sources(&root.join(skeleton.folder(folder))).iter().any(|(_, source)| source.code.contains(text))
+        }),
     };
     // Repositories can keep the packages of two years, and students choose any names for their files.
-    let mut possible = Year::newest_first().filter(|(year, _)| year.has_tester_package() == imports("/tester1"));
+    let mut possible = Year::newest_first().filter(|(year, _)| year.has_tester_package() == imports_tester);
     if let Some((year, _)) = possible.find(|(_, marks)| marks.iter().any(is_present)) {
         return year;
     }

@@ -148,7 +148,7 @@ mod tests {
         for (_, source) in sources(folder).iter().filter(|(file, _)| is_test(file)) {
             all.extend(source.declarations().map(|(name, code)| (stem(name).to_owned(), fingerprint(name, code))));
         }
-        for (_, source) in tester_files(folder) {
+        for (_, source) in tester_files(folder, &Default::default()) {
             all.extend(compared(&source).map(|(name, code)| (key(stem(name)), fingerprint(name, code))));
         }
         for entry in std::fs::read_dir(folder).into_iter().flatten().flatten() {

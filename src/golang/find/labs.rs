@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use super::skeleton::Skeleton;
 use super::source::{Source, is_test, sources};
 use crate::cluster::LabKind;
 use crate::lab::Year;
@@ -49,12 +50,12 @@ pub(super) fn is_skeleton(lab: LabKind, files: &[(PathBuf, Source)]) -> bool {
 }
 
 /// Returns the labs in the folder `root` that only exist in Go, each with whether the student has started it.
-pub(super) fn labs_in(root: &Path, year: Year) -> Vec<(LabKind, bool)> {
+pub(super) fn labs_in(root: &Path, year: Year, skeleton: &Skeleton) -> Vec<(LabKind, bool)> {
     let mut labs = Vec::new();
     for &lab in year.services().go_only() {
         // Lab 5 begins with its controller.
         let folder = folders(lab)[usize::from(lab == LabKind::MovingShards)];
-        let mut files = sources(&root.join(folder));
+        let mut files = sources(&root.join(skeleton.path(folder)));
         files.retain(|(file, _)| !is_test(file));
         if !files.is_empty() {
             labs.push((lab, !is_skeleton(lab, &files)));

@@ -7,7 +7,7 @@ use super::solution::{ABOVE, Solution};
 impl Solution {
     /// The solution's module; none up to 2020, when the course did not use modules.
     pub(in crate::golang) fn module(&self) -> Option<Module> {
-        self.root.ancestors().take(ABOVE).find_map(Module::in_folder)
+        Module::around(&self.root)
     }
 
     /// The module of the Raft package alone, if each package has its own `go.mod`. A build joins them into one module.
@@ -42,6 +42,10 @@ pub(in crate::golang) struct Module {
 const UNSAID: &str = "1.16";
 
 impl Module {
+    pub(super) fn around(folder: &Path) -> Option<Module> {
+        folder.ancestors().take(ABOVE).find_map(Module::in_folder)
+    }
+
     pub(in crate::golang) fn in_folder(folder: &Path) -> Option<Module> {
         let file = folder.join("go.mod");
         let text = String::from_utf8_lossy(&crate::lab::utf8(&std::fs::read(&file).ok()?)).into_owned();

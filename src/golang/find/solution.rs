@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use super::edition::year_of;
 use super::interface::{Interface, USUAL};
 use super::labs::{folders, is_skeleton, labs_in};
+use super::skeleton::{RAFT, Skeleton, folders_of, settings_file};
 use super::source::{Source, sources};
 use crate::api::ServiceKind;
 use crate::base::OrderBy as _;
@@ -32,6 +33,7 @@ pub struct Solution {
     pub(crate) labs: Vec<(LabKind, bool)>,
     /// Whether raftlab's Raft replaces the student's below the services.
     pub(crate) has_reference_raft: bool,
+    pub(crate) skeleton: Skeleton,
 }
 
 /// A package with a service above Raft.
@@ -72,8 +74,8 @@ impl Solution {
 
     /// Returns the solutions in `root` whose packages have the course's names. A skeleton only counts if it is alone.
     pub(super) fn all_in(root: &Path) -> Vec<Solution> {
-        let mut all: Vec<Solution> =
-            PACKAGES.iter().filter_map(|name| Solution::of_package(&root.join(name))).collect();
+        let names = raft_folders(root, &Skeleton::of(root));
+        let mut all: Vec<Solution> = names.iter().filter_map(|name| Solution::of_package(&root.join(name))).collect();
         if all.iter().any(|solution| solution.is_started) {
             all.retain(|solution| solution.is_started);
         }
@@ -86,11 +88,12 @@ impl Solution {
             return Some(library);
         }
         let (root, package) = (folder.parent()?.to_owned(), folder.file_name()?.to_str()?.to_owned());
-        let is_usual = PACKAGES.contains(&package.as_str());
         // Do not read all Go code in a home folder.
-        if !is_usual && !folder.join("raft.go").is_file() {
+        if !PACKAGES.contains(&package.as_str()) && !folder.join("raft.go").is_file() {
             return None;
         }
+        let mut skeleton = Skeleton::of(&root);
+        let is_usual = raft_folders(&root, &skeleton).contains(&package);
         let files = sources(folder);
         if !imports_network(&files) {
             return None;
@@ -99,7 +102,9 @@ impl Solution {
         {
             return None;
         }
-        let year = year_of(&files, Some(&root));
+        skeleton.follow_folders(&root, &package, &files);
+        let year = year_of(&files, Some(&root), &skeleton);
+        skeleton.check_for(year, &settings_file(&root));
         let interface = Interface::of(&files);
         let is_started = !is_skeleton(LabKind::Raft, &files);
         // The services do not import a copy of the package.
@@ -108,7 +113,7 @@ impl Solution {
         } else {
             vec![]
         };
-        let labs = if is_usual { labs_in(&root, year) } else { vec![] };
+        let labs = if is_usual { labs_in(&root, year, &skeleton) } else { vec![] };
         Some(Solution {
             root,
             package,
@@ -119,6 +124,7 @@ impl Solution {
             services,
             labs,
             has_reference_raft: false,
+            skeleton,
         })
     }
 
@@ -155,7 +161,6 @@ impl Solution {
     }
 
     /// Returns whether each server is a program of its own outside of raftlab, too.
-    #[cfg(feature = "go")]
     pub(in crate::golang) fn has_processes(&self) -> bool {
         self.year().is_none_or(Year::has_processes)
     }
@@ -218,11 +223,16 @@ impl Solution {
             "shardctrler" => self.controller_folder().unwrap_or(folder),
             _ => folder,
         };
-        let mut packages: Vec<PathBuf> = folders(lab).iter().map(|folder| self.root.join(renamed(folder))).collect();
+        let mut packages: Vec<PathBuf> = folders(lab).iter().map(|folder| self.path(renamed(folder))).collect();
         if lab.has_raft() && !self.replaces_raft_in(lab) {
             packages.push(self.root.join(&self.package));
         }
         packages
+    }
+
+    /// Returns the folder that MIT has at this path below the root.
+    pub(in crate::golang) fn path(&self, usual: &str) -> PathBuf {
+        self.root.join(self.skeleton.path(usual))
     }
 
     /// Returns the folder of the Raft package. The path is relative if the package is below the current folder.
@@ -257,6 +267,18 @@ impl Service {
         services.dedup_by_key(|service| service.kind);
         services
     }
+}
+
+/// Returns the folders in `root` that can have the Raft which the services import.
+fn raft_folders(root: &Path, skeleton: &Skeleton) -> Vec<String> {
+    if let Some(own) = skeleton.folders.get(RAFT) {
+        return vec![own.clone()];
+    }
+    // Beside one of these, `raft2` is a student's copy.
+    if PACKAGES.iter().any(|name| root.join(name).is_dir()) {
+        return PACKAGES.map(str::to_owned).into();
+    }
+    folders_of(root, "raft")
 }
 
 /// Returns whether a package belongs to the course's labs, which import `labrpc`.

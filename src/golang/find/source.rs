@@ -49,6 +49,12 @@ pub(in crate::golang) fn sources(folder: &Path) -> Vec<(PathBuf, Source)> {
     go_files(folder).into_iter().filter_map(read).collect()
 }
 
+/// Returns whether code uses a name from the package that it has imported as `package`.
+#[cfg(feature = "go")]
+pub(in crate::golang) fn uses_package(code: &str, package: &str) -> bool {
+    pattern!(r"(\w+)\.[\w.]+").captures_iter(code).any(|found| &found[1] == package)
+}
+
 /// Returns as many spaces as the text has bytes, with the same line ends.
 fn blank(text: &str) -> String {
     text.bytes().map(|byte| if byte == b'\n' { '\n' } else { ' ' }).collect()
@@ -119,6 +125,12 @@ impl Source {
     /// Returns all names that the file declares.
     pub(in crate::golang) fn names(&self) -> impl Iterator<Item = &str> {
         self.declarations.iter().map(|(name, _)| name.as_str())
+    }
+
+    /// Returns each declared name with the position of its declaration.
+    #[cfg(feature = "go")]
+    pub(in crate::golang) fn ranges(&self) -> impl Iterator<Item = (&str, Range<usize>)> {
+        self.declarations.iter().map(|(name, range)| (name.as_str(), range.clone()))
     }
 
     /// Returns each declared name with the code of its declaration.

@@ -38,6 +38,8 @@ impl Solution {
         let files = sources(&self.root.join(&self.package));
         let names: Vec<&str> = TestFiles::among(&files).tests().collect();
         let mut syllabus = Syllabus::of(&names, self.numbering());
+        // The teacher's names of the parts take precedence.
+        syllabus.is_foreign &= self.skeleton.parts.is_empty();
         syllabus.is_foreign |= *self.interface != USUAL;
         let sharded =
             [LabKind::Controller, LabKind::Sharded].map(|lab| (lab, self.packages(lab).swap_remove(0))).into();

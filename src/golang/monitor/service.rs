@@ -169,7 +169,7 @@ impl ServiceLog {
 /// Returns the student's innermost line, unless it belongs to Raft.
 fn line_of_service(stack: Stack<'_>, symbols: &Symbols) -> Option<LineId> {
     let line = stack.line(symbols)?;
-    (!symbols.line(line).source.is_in_raft()).then_some(line)
+    (!symbols.line(line).is_in_raft).then_some(line)
 }
 
 impl Monitor {

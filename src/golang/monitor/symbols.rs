@@ -56,6 +56,7 @@ pub(super) struct Line {
     pub(super) source: SourcePlace,
     /// The same as text, for events and facts.
     pub(super) place: Arc<str>,
+    pub(super) is_in_raft: bool,
     pub(super) receiver: String,
     pub(super) function: String,
     pub(super) code: String,
@@ -226,7 +227,8 @@ impl Code {
         let source = SourcePlace::new(name, number.try_into().ok()?);
         let syntax = self.listing.line_at(&source)?.syntax;
         let (compares, prints, returns) = (syntax.compares, syntax.prints, syntax.returns);
-        Some(Line { place: source.to_string().into(), source, receiver, function, code, compares, prints, returns })
+        let (place, is_in_raft) = (source.to_string().into(), self.listing.is_in_raft(name));
+        Some(Line { place, source, is_in_raft, receiver, function, code, compares, prints, returns })
     }
 }
 

@@ -7,11 +7,13 @@ use std::fs;
 use std::io::{self, Read as _};
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use rustix::fs::{Dir, Mode, OFlags};
 
 use super::embedded::Embedded;
 use crate::base::OrderBy as _;
+use crate::golang::Skeleton;
 use crate::golang::files::{self, may_read_files};
 use crate::grade::grade_folder::RESULTS;
 use crate::owned::OwnFiles;
@@ -74,6 +76,8 @@ pub(crate) struct Completeness {
     pub(crate) added: BTreeSet<PathBuf>,
     /// Whether links, or files that could be code, were left out.
     pub(crate) has_lost_files: bool,
+    /// The teacher's settings, which replace those of the hand-in.
+    pub(crate) skeleton: Arc<Skeleton>,
 }
 
 /// The files of a submission.

@@ -13,7 +13,8 @@ use super::compiler::{Compiled, MEMORY, Needs, Terms, Workshop};
 use super::failure::Failure;
 use super::gather::{Completeness, Gathered, Wanted, gather, only_folder};
 use super::remarks::named;
-use crate::golang::{private_names, version_at};
+use crate::golang::assemble::impose;
+use crate::golang::{numbered, private_names, version_at};
 use crate::grade::processes::task::{Language, Task};
 use crate::lab::UnsafeCode;
 use crate::trace::Digest;
@@ -48,11 +49,16 @@ pub(in crate::grade) fn base(folder: &Path) -> Option<PathBuf> {
 
 /// Returns whether a folder is the course's repository, or its `src`.
 pub(in crate::grade) fn is_base(folder: &Path) -> bool {
-    PACKAGES.iter().any(|package| has_go(&folder.join(package)))
+    has_raft(folder) || has_raft(&folder.join("src"))
 }
 
-/// Possible folders of the Raft package, in the course's repository or in its `src`.
-const PACKAGES: [&str; 4] = ["src/raft1", "src/raft", "raft1", "raft"];
+/// Returns whether the package of Raft is directly in this folder. A teacher can give it any name, so its interface counts, too.
+pub(in crate::grade) fn has_raft(root: &Path) -> bool {
+    let has = |package: &str| has_go(&root.join(package));
+    let is_of_course =
+        || has("labrpc") && (has("raftapi") || numbered(root, "raft").iter().any(|package| has(package)));
+    has("raft1") || has("raft") || is_of_course()
+}
 
 pub(in crate::grade) fn has_go(package: &Path) -> bool {
     let mut entries = fs::read_dir(package).into_iter().flatten().flatten();
@@ -129,6 +135,8 @@ impl GoSources {
                 "has no go.mod, so it is compiled with the version of the language that fits its edition".to_owned(),
             );
         }
+        let mut added = completeness.added.clone();
+        added.extend(impose(&mut files, &completeness.skeleton));
         let is_code = |path: &Path| path.extension().is_some_and(|kind| kind == "go");
         let (private, mut unsafe_files, mut left_out) = (private_names(), Vec::new(), Vec::new());
         for (path, bytes) in files.iter().filter(|(path, _)| is_code(path)) {
@@ -169,11 +177,11 @@ impl GoSources {
         let is_own = |path: &&PathBuf| {
             is_whole
                 && path.to_str().is_some()
-                && !completeness.added.contains(*path)
+                && !added.contains(*path)
                 && !path.iter().any(|folder| folder == "vendor")
         };
         let own = files.keys().filter(is_own).cloned().collect();
-        Ok(GoSources { files, remarks, own, added: completeness.added.clone() })
+        Ok(GoSources { files, remarks, own, added })
     }
 
     /// Returns a digest of everything that the program is built from.

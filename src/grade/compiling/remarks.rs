@@ -19,7 +19,7 @@ pub(super) fn of_sources(sources: &[Source]) -> Vec<String> {
 }
 
 /// Returns the first places, and how many there are besides.
-pub(in crate::grade) fn named(places: &[String]) -> String {
+pub(crate) fn named(places: &[String]) -> String {
     let more = places.len().saturating_sub(NAMED);
     let more = if more > 0 { format!(" and {more} more") } else { String::new() };
     format!("{}{more}", places[..places.len().min(NAMED)].join(", "))

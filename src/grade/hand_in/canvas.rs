@@ -12,7 +12,7 @@ use regex::Regex;
 use super::upload::{Files, Upload, file_name};
 use super::{Origin, archive};
 use crate::base::OrderBy as _;
-use crate::grade::student::Student;
+use crate::grade::student::{Student, Uploaded};
 
 /// Anonymous grading leaves out the name. An upload of a text or a link has no file ID.
 static NAME: LazyLock<Regex> = LazyLock::new(|| {
@@ -59,10 +59,12 @@ pub(super) fn uploads(files: &[PathBuf]) -> Vec<Upload> {
         downloads.push(Download { id: part("file").parse().unwrap_or_default(), path: path.clone(), name });
     }
     let upload = |((name, canvas_id), (is_late, downloads)): ((String, String), (bool, Vec<Download>))| {
+        let with_code = downloads.iter().filter(|download| download.is_archive() || download.is_source());
+        let uploaded = with_code.map(|download| download.id).max().map(Uploaded::CanvasFile);
         let (files, remarks) = newest(downloads);
         let longer_name = format!("{name}-{canvas_id}");
         let students = vec![Student { canvas_id, ..Student::default() }];
-        Upload { name, longer_name, files, origin: Origin { students, is_late }, remarks }
+        Upload { name, longer_name, files, origin: Origin { students, is_late, uploaded }, remarks }
     };
     students.into_iter().map(upload).collect()
 }

@@ -2,28 +2,45 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::time::UNIX_EPOCH;
 
 use saphyr::{LoadableYamlNode as _, Yaml};
 
 use crate::grade::compiling::gather::read_bytes;
-use crate::grade::student::Student;
+use crate::grade::student::{Origin, Student, Uploaded};
 
 pub(super) const METADATA: &str = "submission_metadata.yml";
 
 /// Maximum size of the file. It contains all earlier results of the autograder.
 const SIZE_MAX: u64 = 256 << 20;
 
-/// Returns the students by the name of their folder.
-pub(super) fn submitters(file: &Path) -> Result<BTreeMap<String, Vec<Student>>, String> {
+/// Returns the students and the time of each folder, by its name.
+pub(super) fn origins(file: &Path) -> Result<BTreeMap<String, Origin>, String> {
     let bytes = read_bytes(file, SIZE_MAX).map_err(|error| error.to_string())?;
     let text = String::from_utf8_lossy(&crate::lab::utf8(&bytes)).into_owned();
     let documents = Yaml::load_from_str(&text).map_err(|error| error.to_string())?;
     let folders = documents.first().and_then(Yaml::as_mapping).ok_or("it lists no submissions")?;
-    let students = |(folder, submission): (&Yaml<'_>, &Yaml<'_>)| {
+    let origin = |(folder, submission): (&Yaml<'_>, &Yaml<'_>)| {
         let submitters = submission.as_mapping_get(":submitters")?.as_sequence()?;
-        Some((folder.as_str()?.to_owned(), submitters.iter().map(student).collect()))
+        let uploaded = submission.as_mapping_get(":created_at").and_then(|time| milliseconds(time.as_str()?));
+        let students = submitters.iter().map(student).collect();
+        Some((folder.as_str()?.to_owned(), Origin { students, is_late: false, uploaded: uploaded.map(Uploaded::Time) }))
     };
-    Ok(folders.iter().filter_map(students).collect())
+    Ok(folders.iter().filter_map(origin).collect())
+}
+
+/// Reads a time as Ruby writes it in YAML: `2026-04-26 17:34:00.861687000`, and then `Z`, an offset such as `-07:00`, or nothing.
+fn milliseconds(text: &str) -> Option<u64> {
+    let (local, zone) = text.rsplit_once(' ').filter(|(local, _)| local.contains(':')).unwrap_or((text, "Z"));
+    let local = humantime::parse_rfc3339_weak(local).ok()?.duration_since(UNIX_EPOCH).ok()?.as_millis();
+    let minutes = match zone.split_once(':') {
+        Some((hours, minutes)) => {
+            let size = 60 * i64::from(hours.parse::<i8>().ok()?).abs() + i64::from(minutes.parse::<u8>().ok()?);
+            if hours.starts_with('-') { -size } else { size }
+        }
+        None => (zone == "Z").then_some(0)?,
+    };
+    u64::try_from(local).ok()?.checked_add_signed(-60_000 * minutes)
 }
 
 fn student(submitter: &Yaml<'_>) -> Student {
@@ -33,4 +50,17 @@ fn student(submitter: &Yaml<'_>) -> Student {
     };
     let [name, id, email] = [":name", ":sid", ":email"].map(|key| field(key).unwrap_or_default());
     Student { name, id, email, ..Student::default() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn times_of_all_zones_can_be_compared() {
+        for time in ["1970-01-02 00:00:00.250000000 Z", "1970-01-01 16:30:00.25 -07:30", "1970-01-02T00:00:00.25Z"] {
+            assert_eq!(milliseconds(time), Some(86_400_250), "{time}");
+        }
+        assert_eq!(["1970-01-02 00:00:00", "yesterday"].map(milliseconds), [Some(86_400_000), None]);
+    }
 }

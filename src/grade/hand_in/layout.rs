@@ -4,14 +4,16 @@ use std::collections::VecDeque;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use super::archive::{self, Budget, SKIPPED};
 use super::upload::{Files, Upload, file_name};
 use super::{Completeness, Content, HandIn, IntakeError};
 use crate::golang::assemble::{self, into_packages, is_of_lab, on_skeleton};
 use crate::golang::files::FILE_MAX;
+use crate::golang::{Skeleton, Solution};
 use crate::grade::compiling::gather::{BYTES_MAX, Gathered, Wanted, gather, open_file, read_bytes, write_all};
-use crate::grade::compiling::go::{has_go, is_base};
+use crate::grade::compiling::go::{has_go, has_raft, is_base};
 use crate::grade::compiling::remarks::named;
 use crate::grade::compiling::submission::is_rust;
 use crate::owned::OwnFiles;
@@ -80,6 +82,7 @@ pub(crate) struct Unpacker {
     /// A folder for the files that it creates.
     work: PathBuf,
     skeleton: Option<assemble::Files>,
+    settings: Arc<Skeleton>,
 }
 
 /// What the search has found.
@@ -120,7 +123,11 @@ impl Unpacker {
         let read = |folder: &Path| {
             read(folder).map_err(|text| IntakeError::Input(format!("--skeleton {}: {text}", folder.display())))
         };
-        Ok(Unpacker { work: work.to_owned(), skeleton: skeleton.map(read).transpose()? })
+        let settings = skeleton.and_then(Solution::find).map(|solution| solution.skeleton).unwrap_or_default();
+        if let Some(error) = settings.error {
+            return Err(IntakeError::Input(error));
+        }
+        Ok(Unpacker { work: work.to_owned(), skeleton: skeleton.map(read).transpose()?, settings: Arc::new(settings) })
     }
 
     /// Finds the sources of an upload.
@@ -135,7 +142,7 @@ impl Unpacker {
             made: 0,
             budget: Budget::STUDENT,
             remarks: upload.remarks.clone(),
-            completeness: Completeness::default(),
+            completeness: Completeness { skeleton: self.settings.clone(), ..Completeness::default() },
         };
         let found = match &upload.files {
             Files::Folder(folder) => search.folder(folder, 0),
@@ -158,7 +165,7 @@ impl Unpacker {
 /// Returns the folder with the course's packages.
 fn root_of(base: &Path) -> PathBuf {
     let source = base.join("src");
-    if ["raft", "raft1"].iter().any(|package| has_go(&source.join(package))) { source } else { base.to_owned() }
+    if has_raft(&source) { source } else { base.to_owned() }
 }
 
 /// The search in one student's files.
@@ -272,7 +279,7 @@ impl Search<'_> {
         self.remarks.extend(remarks);
         let none = assemble::Files::new();
         let skeleton = self.skeleton.unwrap_or(&none);
-        let own = into_packages(files, skeleton);
+        let own = into_packages(files, skeleton, &self.completeness.skeleton);
         self.completeness.has_lost_files |= lacks_code;
         // A student can hand in a file of the skeleton, too.
         self.completeness.added = skeleton.keys().filter(|path| !own.contains_key(*path)).cloned().collect();

@@ -83,11 +83,11 @@ pub(crate) fn uploads(
     paths.retain(|path| path != out && !(is_class && is_grade(path)));
     let (downloads, others): (Vec<PathBuf>, Vec<PathBuf>) =
         paths.into_iter().partition(|path| path.is_file() && canvas::is_download(path));
-    let mut submitters = BTreeMap::new();
+    let mut origins = BTreeMap::new();
     let mut uploads = Vec::new();
     for path in others {
         if path.ends_with(METADATA) {
-            submitters.extend(gradescope::submitters(&path).unwrap_or_else(|error| {
+            origins.extend(gradescope::origins(&path).unwrap_or_else(|error| {
                 warn(format!("{} cannot be read, so the students have no names: {error}", path.display()));
                 BTreeMap::new()
             }));
@@ -98,7 +98,7 @@ pub(crate) fn uploads(
         }
     }
     for upload in &mut uploads {
-        upload.origin.students = submitters.remove(&upload.longer_name).unwrap_or_default();
+        upload.origin = origins.remove(&upload.longer_name).unwrap_or_default();
     }
     uploads.extend(canvas::uploads(&downloads));
     name_uniquely(&mut uploads, is_class)?;

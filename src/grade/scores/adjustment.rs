@@ -1,10 +1,11 @@
-//! An instructor's change of one score.
+//! An instructor's changes of one score.
 
 use std::fmt;
 use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
+use crate::base::OrderBy as _;
 use crate::lab::{Percent, Points};
 
 /// A change of a score, and why. It applies after the deductions.
@@ -45,6 +46,78 @@ impl Adjustment {
     }
 }
 
+/// All adjustments of one score, in the order in which they apply. That does not depend on the order of the commands: a late
+/// penalty also applies to the points of a later regrade.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(from = "Stored", into = "Stored")]
+pub(crate) struct Adjustments(Vec<Adjustment>);
+
+/// Earlier releases know only the first form.
+#[derive(Serialize, Deserialize)]
+#[serde(untagged)]
+enum Stored {
+    AtMostOne(Option<Adjustment>),
+    Several(Vec<Adjustment>),
+}
+
+impl From<Stored> for Adjustments {
+    fn from(stored: Stored) -> Adjustments {
+        match stored {
+            Stored::AtMostOne(one) => one.into_iter().collect(),
+            Stored::Several(all) => all.into_iter().collect(),
+        }
+    }
+}
+
+impl From<Adjustments> for Stored {
+    fn from(Adjustments(mut all): Adjustments) -> Stored {
+        if all.len() > 1 { Stored::Several(all) } else { Stored::AtMostOne(all.pop()) }
+    }
+}
+
+impl FromIterator<Adjustment> for Adjustments {
+    fn from_iter<I: IntoIterator<Item = Adjustment>>(adjustments: I) -> Adjustments {
+        let mut all = Vec::from_iter(adjustments);
+        all.order_by_key(|one| match one.change {
+            Change::Set(_) => 0,
+            Change::Add(_) => 1,
+            Change::Subtract(_) => 2,
+            Change::SubtractShare(_) => 3,
+        });
+        Adjustments(all)
+    }
+}
+
+impl std::ops::Deref for Adjustments {
+    type Target = [Adjustment];
+
+    fn deref(&self) -> &[Adjustment] {
+        &self.0
+    }
+}
+
+impl Adjustments {
+    pub(crate) fn for_maximum(self, max: Points) -> Adjustments {
+        Adjustments(self.0.into_iter().map(|one| one.for_maximum(max)).collect())
+    }
+
+    pub(crate) fn applied_to(&self, score: Points, max: Points) -> Points {
+        self.iter().fold(score, |score, one| one.change.applied_to(score, max))
+    }
+
+    /// Returns the one that the instructor has typed like this.
+    pub(crate) fn like(&self, other: &Adjustment) -> Option<&Adjustment> {
+        self.iter().find(|one| one.typed() == other.typed())
+    }
+}
+
+/// Writes each change with its reason.
+impl fmt::Display for Adjustments {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.iter().map(Adjustment::to_string).collect::<Vec<_>>().join("; "))
+    }
+}
+
 /// As text, these are `+2`, `-2`, `-10%` and `=12`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
@@ -57,6 +130,10 @@ pub(crate) enum Change {
 }
 
 impl Change {
+    pub(crate) fn is_set(self) -> bool {
+        matches!(self, Change::Set(_))
+    }
+
     /// Returns the new score. Gradebooks and autograders expect it between 0 and the maximum.
     pub(crate) fn applied_to(self, score: Points, max: Points) -> Points {
         let changed = match self {

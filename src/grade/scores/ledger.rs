@@ -112,7 +112,7 @@ impl Ledger {
             marks,
             remarks,
             left_out: Default::default(),
-            adjustment: None,
+            adjustments: Default::default(),
         };
         let mut ledger = Ledger { folder: folder.to_owned(), pages, store };
         grade.recall(folder)?;

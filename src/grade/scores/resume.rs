@@ -23,6 +23,11 @@ const SAME_RUNS: [(&str, &str); 6] = [
 /// Release 0.1.1 stored a failure of this rule instead of a run, once the submission had used up its quota.
 const QUOTA_SPENT: &str = RunLimit::SubmissionTime.name();
 
+/// Returns whether a `later` release gives the runs that an earlier one has `stored`.
+pub(crate) fn has_same_runs(stored: &Manifest, later: &str) -> bool {
+    stored.go_version().is_none() && SAME_RUNS.contains(&(&stored.raftlab, later))
+}
+
 /// What to do with the folder of a submission.
 enum Start {
     New,
@@ -92,10 +97,9 @@ fn decide(folder: &Path, manifest: &mut Manifest, is_auto: bool, goes_on: bool) 
     if sources_of(&stored.manifest.program) != sources_of(&manifest.program) {
         return Ok(Start::Replace);
     }
-    let has_same_runs =
-        stored.manifest.go_version().is_none() && SAME_RUNS.contains(&(&stored.manifest.raftlab, &manifest.raftlab));
     // A hand-in that another release could not grade has no runs that would be mixed with new ones.
-    let is_of_other_release = !has_same_runs && !manifest.is_of_same_release(&stored.manifest);
+    let is_of_other_release =
+        !has_same_runs(&stored.manifest, &manifest.raftlab) && !manifest.is_of_same_release(&stored.manifest);
     if is_of_other_release && stored.read_runs(drop)? == 0 {
         return Ok(Start::Replace);
     }

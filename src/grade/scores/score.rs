@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::adjustment::{Adjustment, Change};
+use super::adjustment::Adjustments;
 use crate::lab::{Charge, Credit, Grading, Points, Policy, Preset};
 use crate::runner::internal::{Manifest, Summary, Symptom, TestSummary};
 
@@ -28,7 +28,7 @@ pub(crate) struct Grade {
     pub(crate) remarks: Vec<String>,
     /// The marks of the tests that have stored runs, but do not count. `manifest` and `summary` lack these tests.
     pub(crate) left_out: BTreeMap<String, Mark>,
-    pub(crate) adjustment: Option<Adjustment>,
+    pub(crate) adjustments: Adjustments,
 }
 
 /// The score of one test.
@@ -113,7 +113,7 @@ impl Grade {
 
     /// Returns whether an instructor has named the score, so that the runs do not matter.
     pub(crate) fn has_set_score(&self) -> bool {
-        self.adjustment.as_ref().is_some_and(|adjustment| matches!(adjustment.change, Change::Set(_)))
+        self.adjustments.iter().any(|adjustment| adjustment.change.is_set())
     }
 
     /// Like [`Grade::not_graded`], unless an instructor has named the score.
@@ -137,13 +137,13 @@ impl Grade {
         self.charge().applied_to(self.earned())
     }
 
-    /// Gives it an adjustment, or none. Its tests must have their points.
-    pub(crate) fn adjust(&mut self, adjustment: Option<Adjustment>) {
-        self.adjustment = adjustment.map(|adjustment| adjustment.for_maximum(self.max()));
+    /// Replaces its adjustments. Its tests must have their points.
+    pub(crate) fn adjust(&mut self, adjustments: Adjustments) {
+        self.adjustments = adjustments.for_maximum(self.max());
     }
 
     fn adjusted(&self, score: Points) -> Points {
-        self.adjustment.as_ref().map_or(score, |adjustment| adjustment.change.applied_to(score, self.max()))
+        self.adjustments.applied_to(score, self.max())
     }
 
     /// Returns the points that all tests earned.

@@ -96,7 +96,7 @@ impl Grade {
         for (runs, mark) in self.summary.tests.iter().zip(&mut self.marks) {
             mark.settle(runs, mark.state);
         }
-        self.adjust(self.adjustment.clone());
+        self.adjust(self.adjustments.clone());
         Ok(has_changed || self.marks != marks)
     }
 

@@ -12,7 +12,7 @@ use crate::grade::program::{secret_of, tester_of};
 use crate::grade::scores::auto::FIRST_RUNS;
 use crate::grade::scores::score::{Grade, Mark, State};
 use crate::grade::stored::{BuildConditions, Details};
-use crate::lab::{Grading, Points, Policy, Seeds, Services, Test, TestInfo, Visibility};
+use crate::lab::{Differences, Grading, PartNames, Points, Policy, Seeds, Services, Test, TestInfo, Visibility};
 use crate::runner::{StoreError, StoredCampaign, TestPlan};
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -38,6 +38,12 @@ pub(crate) struct RunTerms {
     /// The mark of the tester, which is empty for the usual one.
     pub(crate) tester: String,
     pub(crate) skeleton: Option<PathBuf>,
+    /// Its names of the parts when the class began.
+    #[serde(skip_serializing_if = "PartNames::is_empty")]
+    pub(crate) parts: PartNames,
+    /// How it differs from MIT's.
+    #[serde(skip_serializing_if = "Differences::is_empty")]
+    pub(crate) differences: Differences,
     /// As `--go-version` has named it. Otherwise, the stored grades tell it.
     pub(crate) go_version: Option<String>,
     /// The mark of the secret. The secret itself stays in its file.

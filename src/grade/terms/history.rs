@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 
 use super::decision::Decision;
-use crate::grade::scores::adjustment::Adjustment;
+use crate::grade::scores::adjustment::Adjustments;
 use crate::lab::LabTexts;
 
 /// Each list has an item only once, and the newest one last. So a repeated command does not change it.
@@ -20,7 +20,7 @@ pub(crate) struct History {
     /// The digests of what the commands have asked for as a whole.
     requests: Vec<String>,
     /// By the name of the submission. None has removed an adjustment.
-    adjustments: BTreeMap<String, Vec<Option<Adjustment>>>,
+    adjustments: BTreeMap<String, Vec<Adjustments>>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -110,11 +110,11 @@ impl History {
         move_to_end(&mut self.requests, digest);
     }
 
-    pub(crate) fn adjustments_of(&self, submission: &str) -> &[Option<Adjustment>] {
+    pub(crate) fn adjustments_of(&self, submission: &str) -> &[Adjustments] {
         self.adjustments.get(submission).map_or(&[], Vec::as_slice)
     }
 
-    pub(crate) fn record_adjustment(&mut self, submission: &str, adjustment: Option<Adjustment>) {
+    pub(crate) fn record_adjustment(&mut self, submission: &str, adjustment: Adjustments) {
         move_to_end(self.adjustments.entry(submission.to_owned()).or_default(), adjustment);
     }
 

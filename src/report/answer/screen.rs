@@ -9,7 +9,7 @@ use crate::base::OrderBy as _;
 use crate::diagnosis::Problem;
 use crate::fact::Terms;
 use crate::memory::{Change, Changed};
-use crate::oracle::{RuleSet, rules};
+use crate::oracle::{Needs, RuleSet, rules};
 use crate::report::blindness::partly_blind_rules;
 use crate::report::headline::full_name;
 use crate::report::replay::{program, quoted};
@@ -98,7 +98,7 @@ impl Answer<'_> {
     fn shows_first_problem(&self) -> bool {
         let Some(first) = self.verdict.problems.first() else { return false };
         match self.gate {
-            Some(_) => first.is_regression() || self.verdict.status == Status::Unsupported,
+            Some(_) => first.is_regression() || self.summary.is_only_unsupported(),
             None => !self.only_names_challenge(),
         }
     }
@@ -168,6 +168,8 @@ impl Answer<'_> {
         let played = summary.tests.iter().filter(|test| test.played > 0);
         let stage = played.map(|test| test.test.stage()).max()?;
         let blind = summary.not_watched().filter(|rule| chosen.has(rule.name) && rule.properties().first_part <= stage);
+        // No service in Go can do anything about that.
+        let blind = blind.filter(|rule| rule.needs != Needs::Shards || summary.terms == Terms::Rust);
         let what = match (blind.count() as u64, off as u64) {
             (0, 0) if partly_blind_rules(summary, chosen).is_empty() => return None,
             (0, 0) => "Some rules could only check a part of the runs".to_owned(),

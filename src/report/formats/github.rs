@@ -31,8 +31,11 @@ pub(crate) fn annotations(account: &Account<'_>) -> String {
         errors.extend(account.reason().map(|reason| error("build", reason)));
     }
     let remarks = account.summary.locations.vet().iter();
-    let mut warnings: Vec<String> =
-        remarks.map(|remark| annotation("warning", "go vet", Some(remark), &remark.says)).collect();
+    let differences = account.summary.differences.sentences();
+    let mut warnings = Vec::from_iter(
+        (!differences.is_empty()).then(|| annotation("warning", "skeleton", None, &differences.join("\n"))),
+    );
+    warnings.extend(remarks.map(|remark| annotation("warning", "go vet", Some(remark), &remark.says)));
     let counts_errors = !account.verdict.allows_errors && regressions.is_empty();
     if counts_errors {
         errors.extend(account.failing().map(|test| failing(account, test)));

@@ -56,7 +56,7 @@ impl<W: Write> Json<W> {
         }
         let earlier: Vec<Value> =
             verdict.changes.earlier.iter().map(|changed| earlier_object(changed, summary)).collect();
-        self.write(&json!({
+        let mut line = json!({
             "type": "summary",
             "status": status_name(verdict.status),
             "mode": summary.mode,
@@ -75,7 +75,11 @@ impl<W: Write> Json<W> {
             "rules_judged": summary.judged,
             "slow_machine_errors": summary.measured.slow_runs,
             "rules_not_watched": summary.not_watched().map(|rule| rule.name).collect::<Vec<_>>(),
-        }));
+        });
+        if !summary.differences.is_empty() {
+            line["skeleton"] = json!(summary.differences);
+        }
+        self.write(&line);
     }
 
     /// Writes the comparison with another campaign: a line for each figure and each failure, and then the verdict.

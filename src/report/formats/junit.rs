@@ -7,7 +7,7 @@
 use quick_junit::{NonSuccessKind, Property, Report, SerializeError, TestCase, TestCaseStatus, TestSuite};
 
 use crate::gate::Verdict;
-use crate::lab::TestInfo;
+use crate::lab::{Differences, TestInfo};
 use crate::report::internal::Account;
 use crate::report::plain::{line, rule_name};
 use crate::report::totals::{failed_runs, share_of_failures};
@@ -32,6 +32,7 @@ pub(crate) fn junit(account: &Account<'_>) -> Result<String, SerializeError> {
         report.add_test_suite(suite(account, part));
     }
     report.add_test_suites(failed_build(account));
+    report.add_test_suites(skeleton(&account.summary.differences));
     report.add_test_suites(gate(account));
     xml(&report)
 }
@@ -45,6 +46,29 @@ fn failed_build(account: &Account<'_>) -> Option<TestSuite> {
     case.set_classname("raftlab.build");
     let mut suite = TestSuite::new("build");
     suite.add_test_case(case);
+    Some(suite)
+}
+
+/// Returns a suite with a case for each test and each lab that has not run, if the skeleton differs from MIT's.
+pub(in crate::report) fn skeleton(differences: &Differences) -> Option<TestSuite> {
+    if differences.is_empty() {
+        return None;
+    }
+    let mut suite = TestSuite::new("skeleton");
+    for sentence in differences.sentences() {
+        suite.add_property(Property::new("difference", line(&sentence)));
+    }
+    let unknown = differences.tests_not_run.iter().map(|name| (name, skipped("raftlab does not know this test")));
+    let refused = differences.refused.iter().map(|refusal| {
+        let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
+        status.set_message(line(&refusal.to_string()));
+        (&refusal.lab, status)
+    });
+    for (name, status) in refused.chain(unknown) {
+        let mut case = TestCase::new(line(name), status);
+        case.set_classname("raftlab.skeleton");
+        suite.add_test_case(case);
+    }
     Some(suite)
 }
 

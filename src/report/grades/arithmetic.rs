@@ -35,8 +35,15 @@ pub(super) fn sentence_for_student(grade: &Grade) -> Option<String> {
 
 /// Says how an instructor has changed the score, and why.
 pub(super) fn adjustment(grade: &Grade) -> Option<String> {
-    let adjustment = grade.adjustment.as_ref()?;
-    Some(format!("The score is {}. The instructor's reason: {}", adjustment.change, line(&adjustment.reason)))
+    let (mut text, mut start) = (String::new(), "The score is");
+    for adjustment in grade.adjustments.iter() {
+        if !text.is_empty() {
+            text += if text.ends_with(['.', '!', '?']) { " " } else { ". " };
+        }
+        text += &format!("{start} {}. The instructor's reason: {}", adjustment.change, line(&adjustment.reason));
+        start = "Then it is";
+    }
+    (!text.is_empty()).then_some(text)
 }
 
 fn joined(sentences: [Option<String>; 2]) -> Option<String> {

@@ -57,7 +57,7 @@ impl<'a> Feedback<'a> {
             summary: &grade.summary,
             mistakes: Mistakes::default(),
             described: BTreeMap::new(),
-            is_adjusted: grade.adjustment.is_some(),
+            is_adjusted: !grade.adjustments.is_empty(),
         }
     }
 

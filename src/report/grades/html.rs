@@ -90,7 +90,7 @@ fn sum(grade: &Grade) -> Vec<Summand> {
             points: difference(grade.earned(), grade.computed_score()),
         });
     }
-    if grade.adjustment.is_some() {
+    if !grade.adjustments.is_empty() {
         sum.push(Summand { text: "Adjustment".to_owned(), points: difference(grade.computed_score(), grade.score()) });
     }
     if sum.len() > 1 {

@@ -51,7 +51,7 @@ pub(super) fn suite(name: &str, grade: &Grade, cases: impl Iterator<Item = TestC
     suite.add_properties(figures.map(|(name, value)| Property::new(name, line(&value))));
     suite.add_properties(arithmetic::deductions(&grade.charge()).map(|text| Property::new("deductions", text)));
     suite.add_properties(
-        grade.adjustment.iter().map(|adjustment| Property::new("adjustment", line(&adjustment.to_string()))),
+        grade.adjustments.iter().map(|adjustment| Property::new("adjustment", line(&adjustment.to_string()))),
     );
     suite.add_properties(Verdicts::of(grade, |_| true).text().map(|text| Property::new("verdicts", text)));
     suite.add_properties(grade.remarks.iter().map(|remark| Property::new("remark", line(remark))));

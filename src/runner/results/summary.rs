@@ -12,7 +12,7 @@ use super::symptoms::Symptoms;
 use super::worst::WorstRuns;
 use crate::base::{Instant, Profile, Seed};
 use crate::fact::Terms;
-use crate::lab::TestInfo;
+use crate::lab::{Differences, TestInfo};
 use crate::oracle::internal::{Judged, Measured, Shown, severity};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
@@ -41,6 +41,8 @@ pub(crate) struct Summary {
     pub(crate) ending: Option<Ending>,
     /// Whether runs are missing because their lab does not compile.
     pub(crate) has_failed_build: bool,
+    /// How a solution in Go differs from MIT's skeleton.
+    pub(crate) differences: Differences,
     /// Why runs are missing, if raftlab, its tools, the machine or the time budget have kept a grader from playing them.
     pub(crate) obstacle: Option<String>,
     /// The lines behind the findings that reports describe, as far as they are known.
@@ -140,6 +142,7 @@ impl Summary {
             terms: Terms::Rust,
             ending: None,
             has_failed_build: false,
+            differences: Differences::default(),
             obstacle: None,
             locations: Locations::default(),
             symptoms: Symptoms::default(),

@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use super::data::{Damage, Datum};
 use super::outcome::{DEADLOCK, Finding};
-use crate::base::SourcePlace;
 use crate::cluster::Check;
 use crate::fact::internal::Fact;
 use crate::lab::TestInfo;
@@ -78,8 +77,9 @@ fn share_data(cause: &Finding, effect: &Finding) -> bool {
 /// A service relies on what Raft delivers. After a wrong message, its results and its panics prove nothing about its own code.
 fn misleads_service(cause: &Finding, effect: &Finding) -> bool {
     let is_of_call = [Check::Answer, Check::Count].iter().any(|check| effect.rule == check.name());
-    let is_in_service =
-        effect.place.as_ref().is_some_and(|place| place.contains(".go:") && !SourcePlace::parse(place).is_in_raft());
+    // A stored finding comes without its sources. So a folder that a course has renamed can be that of Raft, and gives no link.
+    let place = effect.place.as_deref().unwrap_or_default();
+    let is_in_service = place.contains(".go:") && ["kv", "shard"].iter().any(|folder| place.starts_with(folder));
     let has_panicked =
         effect.is_panic() && is_in_service && effect.servers.iter().any(|own| cause.servers.contains(own));
     cause.is_about(Applying) && (effect.is_about(Service) || is_of_call || has_panicked)

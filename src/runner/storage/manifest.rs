@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::Seed;
 use crate::fact::Terms;
-use crate::lab::{Services, TestInfo, Wording, Year};
+use crate::lab::{Differences, Services, TestInfo, Wording, Year};
 use crate::oracle::RuleSet;
 use crate::runner::campaign::CampaignSpec;
 use crate::runner::ending::Ending;
@@ -70,6 +70,8 @@ pub(super) struct Extension {
     pub(super) has_failed_build: bool,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) regressions: Vec<Regression>,
+    #[serde(skip_serializing_if = "Differences::is_empty")]
+    pub(super) skeleton: Differences,
 }
 
 impl Extension {

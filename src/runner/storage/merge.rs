@@ -77,6 +77,7 @@ impl Merged {
         missing.extend(absent(&slices));
         let summary = &mut sums.progress.summary;
         summary.mode = first.mode().unwrap_or_default();
+        summary.differences = first.differences();
         if summary.has_all() {
             summary.ending = Some(Ending::Complete);
         }

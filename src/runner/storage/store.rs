@@ -255,6 +255,7 @@ impl Store {
             mode: Some(summary.mode),
             has_failed_build: summary.has_failed_build,
             regressions: summary.regressions.clone(),
+            skeleton: summary.differences.clone(),
         };
         if extension == extension_in(&self.folder) {
             Ok(())
@@ -406,6 +407,10 @@ impl StoredCampaign {
         extension_in(&self.folder).mode
     }
 
+    pub(super) fn differences(&self) -> crate::lab::Differences {
+        extension_in(&self.folder).skeleton
+    }
+
     /// Returns the traces in its folder.
     pub(crate) fn traces(&self) -> Vec<PathBuf> {
         traces_in(&self.folder)
@@ -454,7 +459,8 @@ impl StoredCampaign {
     /// If the results cannot be read, or a complete line is not a valid result.
     pub(crate) fn read_progress(&self) -> Result<Progress, StoreError> {
         let mut progress = Progress::planned(&self.manifest);
-        let Extension { mode, has_failed_build, regressions } = extension_in(&self.folder);
+        let Extension { mode, has_failed_build, regressions, skeleton } = extension_in(&self.folder);
+        progress.summary.differences = skeleton;
         progress.summary.regressions = regressions;
         progress.summary.mode = mode.unwrap_or_default();
         progress.summary.has_failed_build = has_failed_build;

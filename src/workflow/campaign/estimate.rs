@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use super::plan::Plan;
+use crate::workflow::workers::cores;
 
 /// Processor time of the references for each event in `labs/search.toml`, in seconds.
 const IN_GO: f64 = 45e-6;
@@ -18,7 +19,7 @@ pub(crate) fn note(plan: &Plan, played: u64) -> Option<String> {
         planned.test.prospect().events as f64 * plan.schedule.slice.count(planned.iterations).unwrap_or_default() as f64
     });
     let whole = seconds(events.sum(), plan.subject.is_in_go());
-    let seconds = whole * (1.0 - played as f64 / runs) / plan.schedule.jobs.min(super::plan::cores()) as f64;
+    let seconds = whole * (1.0 - played as f64 / runs) / plan.schedule.jobs.min(cores()) as f64;
     (seconds >= LONG.as_secs_f64()).then(|| {
         format!(
             "this takes about {} at the pace of raftlab's own solution. To shorten it, use `raftlab check`, name fewer \

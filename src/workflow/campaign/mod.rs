@@ -8,7 +8,6 @@
 //! | `subject`, `solution` | The implementation under test |
 //! | `builds` | Compiles the labs of a solution in Go when they are due |
 //! | `go_version`, `new_go` | Chooses the version of Go; checks one that is newer than raftlab |
-//! | `deviations` | Where the tests of a repository differ from those that are played |
 //! | `estimate` | How long a campaign will take |
 //! | `cached` | The results that a check need not compute again |
 //! | `memory` | Reads and stores the record of the solution's problems |
@@ -29,7 +28,6 @@ mod against;
 pub(crate) mod builds;
 #[cfg(feature = "go")]
 mod cached;
-mod deviations;
 mod doubts;
 pub(crate) mod estimate;
 pub(crate) mod experiment;

@@ -1,7 +1,6 @@
 //! A campaign that is ready to run, with everything that the user has chosen.
 
 use std::io;
-use std::num::NonZero;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,9 +10,8 @@ use rand::rngs::SysRng;
 use super::subject::Subject;
 use crate::base::Seed;
 use crate::diagnosis::step_watch;
-use crate::lab::{Services, Test};
+use crate::lab::{Differences, Services, Test};
 use crate::report::{Outline, ReplayCommand};
-use crate::runner::internal::Summary;
 use crate::runner::{Cache, CampaignSpec, Manifest, Mode, Options, Planned, Rules, RunConfig, Slice, TraceOptions};
 use crate::workflow::error::Failed;
 use crate::workflow::folders::{history, runs};
@@ -43,6 +41,8 @@ pub(crate) struct Selection {
     pub(crate) tests: Vec<Planned>,
     /// The tests that are left out, because the solution has no code for them.
     pub(crate) not_started: Vec<Arc<Test>>,
+    /// How a solution in Go differs from MIT's skeleton.
+    pub(crate) differences: Differences,
     /// The paths of the X tests that come with the named parts.
     pub(crate) added: Vec<String>,
     /// The arguments that select the same tests, solution and rules, without a version of Go that the user has not typed.
@@ -182,14 +182,6 @@ impl Output {
 }
 
 impl Plan {
-    /// Returns a note if a test of the course has failed, and `go test` would run it with an edited tester.
-    pub(crate) fn edited_tester(&self, summary: &Summary) -> Option<String> {
-        let has_failed = |test: &&Test| {
-            summary.tests.iter().any(|runs| runs.test == test.info && runs.checks_met + runs.cut_short < runs.played)
-        };
-        self.subject.edited_tester(self.selection.tests.iter().map(|planned| &*planned.test).filter(has_failed))
-    }
-
     pub(crate) fn config(&self) -> RunConfig {
         self.config_of(&self.subject)
     }
@@ -309,11 +301,6 @@ impl Plan {
         }
         self.selection.tests.iter().map(|planned| self.schedule.slice.count(planned.iterations)).sum()
     }
-}
-
-/// Returns the number of cores, which is the default number of workers.
-pub(crate) fn cores() -> usize {
-    std::thread::available_parallelism().map_or(1, NonZero::get)
 }
 
 /// Returns a random seed.

@@ -137,6 +137,7 @@ impl Campaign {
 fn order_runs(plan: &Plan) -> Progress {
     let mut progress = Progress::new(&plan.campaign());
     progress.summary.mode = plan.schedule.mode;
+    progress.summary.differences = plan.selection.differences.clone();
     progress.repeats_first = !plan.schedule.verdict_only;
     for &(test, iteration) in &plan.schedule.first {
         progress.put_first(test, iteration);

@@ -11,7 +11,6 @@ use regex::Regex;
 
 #[cfg(feature = "go")]
 use super::builds::{Builds, name_of, origin_of};
-use super::deviations;
 #[cfg(feature = "go")]
 use super::go_version::choose;
 use super::probed::Probed;
@@ -25,7 +24,7 @@ use crate::cluster::{Implementation, LabKind};
 use crate::golang::Solution;
 #[cfg(feature = "go")]
 use crate::golang::{Loader, Programs, Toolchain, Trouble, debugger::LineProbe};
-use crate::lab::{Edition, Lab, LabTexts, Part, SelectError, Services, Test, Year};
+use crate::lab::{Differences, Edition, Lab, LabTexts, Part, SelectError, Services, Test, Year};
 use crate::memory::Code;
 use crate::runner::{Builder, Cache, Location, Planned, RunConfig, StoredCampaign, this_program};
 use crate::sources::{Listing, Package, UsedFiles, untraced_prints};
@@ -33,6 +32,9 @@ use crate::workflow::error::Failed;
 #[cfg(feature = "go")]
 use crate::workflow::folders::cache::{self, Lease};
 use crate::workflow::options::{LabArgs, SubjectArgs};
+use crate::workflow::workers::Job;
+
+const NO_MAPREDUCE: &str = "raftlab does not cover lab 1, MapReduce: use the course's own tests for it";
 
 /// The implementation that a program was built with.
 #[derive(Clone, Copy)]
@@ -188,6 +190,11 @@ impl Subject {
         self.solution.is_some()
     }
 
+    /// Returns what a worker does that plays these tests.
+    pub(crate) fn job_for(&self, tests: &[Arc<Test>]) -> Job {
+        if self.is_in_go() && tests.iter().any(|test| test.lab() != LabKind::Raft) { Job::Heavy } else { Job::Light }
+    }
+
     /// Returns the folder of its Raft package in Go, or of its crate, if that is known.
     pub(crate) fn sources(&self) -> Option<PathBuf> {
         match &self.solution {
@@ -310,8 +317,7 @@ impl Subject {
         labs_of(args, self.solution.as_ref())
     }
 
-    /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them. Says where its
-    /// own tests differ from the others.
+    /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them.
     pub(crate) fn keep_edition(&self, tests: &mut Vec<Arc<Test>>, names: &[String]) {
         let Some(solution) = self.solution.as_ref().filter(|solution| !solution.has_adapter()) else { return };
         let syllabus = solution.syllabus();
@@ -330,14 +336,49 @@ impl Subject {
                 foreign.join(" ")
             ));
         }
-        for note in deviations::notes(solution, tests, names) {
-            crate::workflow::output::note(&note);
-        }
     }
 
-    /// Returns a note if the student has edited the tester of these failed tests.
-    pub(super) fn edited_tester<'a>(&self, failed: impl Iterator<Item = &'a Test>) -> Option<String> {
-        deviations::edited_tester(self.solution.as_ref().filter(|solution| !solution.has_adapter())?, failed)
+    /// Compares a solution in Go with MIT's skeleton, and leaves out the tests that raftlab cannot run on it. Fails if no other
+    /// test is left. The user has selected them by `names`.
+    pub(crate) fn compare_skeleton(&self, tests: &mut Vec<Arc<Test>>, names: &[String]) -> Result<Differences, Failed> {
+        let Some(solution) = &self.solution else { return Ok(Differences::default()) };
+        let is_of_whole_part = |test: &Test| {
+            names.is_empty() || names.iter().any(|name| name == "all" || test.info.part.eq_ignore_ascii_case(name))
+        };
+        let mut differences = solution.differences(tests, is_of_whole_part);
+        if !differences.refused.is_empty() {
+            tests.retain(|test| differences.refused.iter().all(|refusal| refusal.lab != test.lab().title()));
+            if tests.is_empty() {
+                return Err(Failed::trouble(differences.sentences().join("\n")));
+            }
+        }
+        if names.is_empty() || names.iter().any(|name| name == "all") {
+            differences.tests_not_run.extend(solution.tests_without_a_part(tests));
+        }
+        Ok(differences)
+    }
+
+    /// Returns the error for a repository in which the student has started no lab.
+    pub(crate) fn untouched(&self, all: &[Arc<Test>]) -> Option<Failed> {
+        let solution =
+            self.solution.as_ref().filter(|solution| solution.contents().iter().all(|(_, is_started)| !is_started))?;
+        let is_first = |test: &&Arc<Test>| {
+            matches!(test.lab(), LabKind::Single | LabKind::Single2024) && self.has_not_started(test)
+        };
+        let first = all.iter().find(is_first)?;
+        let raft =
+            all.iter().find(|test| test.lab() == LabKind::Raft).filter(|raft| raft.info.part > first.info.part)?;
+        let (part, program) = (&first.info.part, crate::report::typed_program());
+        let lines = [
+            format!("nothing is started yet. {NO_MAPREDUCE}."),
+            format!(
+                "Next: write lab {part}, the key/value server in {}. Begin with `Get` and `Put` in server.go and client.go. \
+                 `{program} explain {part}` says what its tests do.",
+                solution.folder(first.lab()).display()
+            ),
+            format!("If your course begins with Raft, run `{program} check {}`.", raft.info.part),
+        ];
+        Some(Failed::usage(lines.map(|line| crate::report::wrap(&line, crate::report::terminal_width(), 0)).join("\n")))
     }
 
     /// Returns whether the implementation has the service that a test needs, if it needs one.
@@ -484,7 +525,10 @@ fn numbering(args: &LabArgs, solution: Option<&Solution>) -> Edition {
 /// Raft has these `services` around it.
 pub(crate) fn lab_of(args: &LabArgs, solution: Option<&Solution>, services: Services) -> Result<Lab, Failed> {
     let texts = LabTexts::read(&args.labs, numbering(args, solution)).map_err(Failed::usage)?;
-    let texts = texts.with(solution.map_or(services, Solution::surroundings));
+    let mut texts = texts.with(solution.map_or(services, Solution::surroundings));
+    if let Some(solution) = solution.filter(|solution| solution.numbering() == numbering(args, Some(solution))) {
+        texts = texts.with_parts(&solution.skeleton.parts);
+    }
     let mut lab = texts.lab().map_err(Failed::usage)?;
     if let Some(solution) = solution {
         solution.tester().adapt(&mut lab, &texts);
@@ -507,8 +551,21 @@ pub(crate) fn select(
     let own = |name: &String| if args.labs.is_empty() { name.clone() } else { lab.own_name(name) };
     lab.select(&names.iter().map(own).collect::<Vec<_>>(), filter).map_err(|error| {
         let SelectError::Unknown { name, .. } = &error;
-        let solution = solution
-            .filter(|solution| args.edition.is_none() && args.labs.is_empty() && !solution.syllabus().is_foreign());
+        let last = name.trim_end_matches("/...").rsplit('/').next().unwrap_or(name).to_lowercase();
+        if ["1", "lab1", "mr", "mrapps", "mapreduce"].contains(&last.as_str()) {
+            return Failed::usage(format!("{NO_MAPREDUCE}. `raftlab list` shows the labs that it covers"));
+        }
+        if solution
+            .is_some_and(|solution| solution.surroundings() == Services::Since2025 && solution.syllabus().is_foreign())
+        {
+            return Failed::usage(format!(
+                "{error}\nYour tests of Raft have other numbers than MIT's, so raftlab may lack your other labs. \
+                 `raftlab doctor` prints the settings that name them"
+            ));
+        }
+        let has_mits_names =
+            |solution: &&Solution| !solution.syllabus().is_foreign() && solution.skeleton.parts.is_empty();
+        let solution = solution.filter(|_| args.edition.is_none() && args.labs.is_empty()).filter(has_mits_names);
         let is_plain = is_alone && args.edition.is_none() && args.labs.is_empty();
         let other =
             if is_plain { later_name(name) } else { solution.and_then(|solution| other_numbering(solution, name)) };
@@ -555,6 +612,9 @@ fn in_go(solution: Solution) -> Result<Subject, Failed> {
 
 #[cfg(feature = "go")]
 fn in_go(solution: Solution) -> Result<Subject, Failed> {
+    if let Some(error) = &solution.skeleton.error {
+        return Err(Failed::usage(error));
+    }
     let programs = Programs::new(&solution);
     let subject = Subject::new(String::new(), programs.clone().into());
     Ok(Subject { solution: Some(solution), programs: Some(programs), ..subject })
@@ -616,7 +676,10 @@ impl Subject {
             return Err(Failed::usage(if solution.has_adapter() {
                 format!("Raft is not started: `NewRawNode` in {folder} is still empty")
             } else {
-                let task = format!("Next: {}.", crate::runner::Piece::Elections.task());
+                let mut task = format!("Next: {}.", crate::runner::Piece::Elections.task());
+                if solution.root().join("mr").is_dir() {
+                    task += &format!(" {NO_MAPREDUCE}.");
+                }
                 let task = crate::report::wrap(&task, crate::report::terminal_width(), 0);
                 format!("Raft is not started: the handler `RequestVote` in {folder} is still empty\n{task}")
             }));

@@ -1,19 +1,27 @@
 //! `--adjust` and `--set-score`.
 
+use std::mem::discriminant;
+
 use super::super::error::Failed;
 use super::super::grade_options::GradeArgs;
 use super::super::output;
-use super::choice::{CHANGE, unclear};
-use crate::grade::{Adjustment, Change, ClassFile, shown};
+use super::choice::{CHANGE, either, unclear};
+use crate::grade::{Adjustment, Adjustments, Change, ClassFile, shown};
 use crate::lab::Points;
+use crate::report::{quoted, typed_program};
 
-/// What a command does with the adjustment of `--student`. None removes it.
+const KEEP: &str = "--keep-adjustments";
+
+/// What a command does with the adjustments of `--student`. None removes them.
 pub(super) type Request = Option<Adjustment>;
 
 /// Returns what the options ask for, if they concern an adjustment.
 pub(super) fn request(args: &GradeArgs) -> Result<Option<Request>, Failed> {
     let change = match (args.adjust.as_deref().map(str::trim), args.set_score.as_deref()) {
         (None, None) => return Ok(None),
+        (Some("none" | "0"), _) if args.keep_adjustments => {
+            return Err(Failed::usage(format!("`--adjust none` removes all adjustments, so leave out {KEEP}")));
+        }
         (Some("none" | "0"), _) => return Ok(Some(None)),
         (Some(text), _) => text.parse().map_err(|error| {
             Failed::usage(format!(
@@ -45,57 +53,106 @@ fn check_range(request: &Request, max: Points) -> Result<(), Failed> {
 /// The grade that a command adjusts.
 pub(super) struct Adjusted<'a> {
     pub(super) name: &'a str,
-    pub(super) current: Option<Adjustment>,
+    pub(super) current: Adjustments,
+    /// Its score without them. That of a new hand-in is not known yet.
+    pub(super) computed: Option<Points>,
     pub(super) max: Points,
     /// Whether the command names a hand-in that this student has had before.
     pub(super) repeats_hand_in: bool,
 }
 
-/// Returns the adjustment that a grade has after the command.
-pub(super) fn decide(
-    args: &GradeArgs,
-    class: &mut ClassFile,
-    grade: Adjusted<'_>,
-) -> Result<Option<Adjustment>, Failed> {
-    let Adjusted { name, current, max, repeats_hand_in } = grade;
-    let Some(request) = request(args)? else { return Ok(current) };
-    // This adjustment comes from an earlier release or from a merge.
-    if current.is_some() && class.history.adjustments_of(name).is_empty() {
-        class.history.record_adjustment(name, current.clone());
+/// Returns the adjustments that a grade has after the command.
+pub(super) fn decide(args: &GradeArgs, class: &mut ClassFile, grade: Adjusted<'_>) -> Result<Adjustments, Failed> {
+    let Some(request) = request(args)? else { return Ok(grade.current) };
+    // These adjustments come from an earlier release or from a merge.
+    if !grade.current.is_empty() && class.history.adjustments_of(grade.name).is_empty() {
+        class.history.record_adjustment(grade.name, grade.current.clone());
     }
-    let history = class.history.adjustments_of(name);
-    let typed = request.as_ref().map(Adjustment::typed);
-    let repeated = history.iter().rposition(|earlier| earlier.as_ref().map(Adjustment::typed) == typed);
-    if let Some(index) = repeated
-        && !args.change_decisions
+    if !args.change_decisions
+        && let Some(kept) = repeated(args, &request, class.history.adjustments_of(grade.name), &grade)?
     {
-        let scaled = history[index].clone().map(|earlier| earlier.for_maximum(max));
-        let is_scaled = scaled.as_ref().is_some_and(|scaled| scaled.change != scaled.typed().0);
-        if index + 1 == history.len() {
-            if is_scaled {
-                output::say(&format!(
-                    "{name} keeps this adjustment as a share of its earlier maximum. Add {CHANGE} if you mean points of {max}."
-                ));
-            }
-            return Ok(scaled);
-        }
-        if repeats_hand_in || is_scaled && args.keep_decisions {
-            output::say(&format!("{name} keeps your later decision about the adjustment. Add {CHANGE} to undo it."));
-            return Ok(current);
-        }
+        return Ok(kept);
+    }
+    check_range(&request, grade.max)?;
+    let decided = match request {
+        Some(new) => with_new(args, new.for_maximum(grade.max), &grade)?,
+        None => Adjustments::default(),
+    };
+    class.history.record_adjustment(grade.name, decided.clone());
+    Ok(decided)
+}
+
+/// Returns the adjustments that stay if the command only repeats an earlier one, perhaps from the history of a shell.
+fn repeated(
+    args: &GradeArgs,
+    request: &Request,
+    history: &[Adjustments],
+    grade: &Adjusted<'_>,
+) -> Result<Option<Adjustments>, Failed> {
+    let Adjusted { name, max, .. } = *grade;
+    let has_it = |earlier: &Adjustments| request.as_ref().map_or(earlier.is_empty(), |new| earlier.like(new).is_some());
+    let Some(index) = history.iter().rposition(has_it) else { return Ok(None) };
+    let scaled = history[index].clone().for_maximum(max);
+    let is_scaled = request.as_ref().and_then(|new| scaled.like(new)).is_some_and(|one| one.change != one.typed().0);
+    if index + 1 == history.len() {
         if is_scaled {
-            check_range(&request, max)?;
-            let problem = format!("{name} has had this adjustment before, when the maximum was not {max} points.");
-            return Err(unclear(
-                &problem,
-                "To keep the current score",
-                &format!("To use it as points of {max}"),
-                CHANGE,
+            output::say(&format!(
+                "{name} keeps this adjustment as a share of its earlier maximum. Add {CHANGE} if you mean points of {max}."
+            ));
+        } else if scaled.len() > 1 && !args.keep_adjustments {
+            output::say(&format!(
+                "{name} has this adjustment already, and keeps the others. Add {CHANGE} to drop those."
             ));
         }
+        return Ok(Some(scaled));
     }
-    check_range(&request, max)?;
-    let adjustment = request.map(|adjustment| adjustment.for_maximum(max));
-    class.history.record_adjustment(name, adjustment.clone());
-    Ok(adjustment)
+    if grade.repeats_hand_in || is_scaled && args.keep_decisions {
+        output::say(&format!("{name} keeps your later decision about the adjustment. Add {CHANGE} to undo it."));
+        return Ok(Some(grade.current.clone()));
+    }
+    if is_scaled {
+        check_range(request, max)?;
+        let problem = format!("{name} has had this adjustment before, when the maximum was not {max} points.");
+        return Err(unclear(&problem, "To keep the current score", &format!("To use it as points of {max}"), CHANGE));
+    }
+    Ok(None)
+}
+
+/// Adds an adjustment, or lets it replace the current ones.
+fn with_new(args: &GradeArgs, new: Adjustment, grade: &Adjusted<'_>) -> Result<Adjustments, Failed> {
+    let Adjusted { name, max, .. } = *grade;
+    let current = grade.current.clone().for_maximum(max);
+    let others = current.iter().filter(|one| one.typed() != new.typed());
+    // Only one score can be set.
+    let can_stay = |one: &Adjustment| !(one.change.is_set() && new.change.is_set());
+    let (kept, dropped): (Vec<&Adjustment>, _) = others.partition(|one| args.keep_adjustments && can_stay(one));
+    let decided: Adjustments = kept.into_iter().chain([&new]).cloned().collect();
+
+    let is_penalty = matches!(new.change, Change::Subtract(_) | Change::SubtractShare(_));
+    let drops_other_kind = dropped.iter().any(|one| discriminant(&one.change) != discriminant(&new.change));
+    let computed = grade.computed.unwrap_or(max);
+    let [old_score, new_score] = [&current, &decided].map(|all| all.applied_to(computed, max));
+    if is_penalty && drops_other_kind && new_score > old_score && !args.change_decisions {
+        let rise = grade.computed.map_or("can raise the score".to_owned(), |_| {
+            format!("would raise the score from {old_score} to {new_score}")
+        });
+        let problem = format!("this penalty {rise}, because it replaces the adjustment of {name} ({current}).");
+        return Err(either(&problem, ("To apply both", KEEP), ("To replace it", CHANGE)));
+    }
+    for one in dropped {
+        output::say(&format!("{name}: this replaces an earlier adjustment ({one})"));
+        if can_stay(one) {
+            output::say(&format!("To keep both:\n    {}", command_to_add(args, name, one)));
+        }
+    }
+    Ok(decided)
+}
+
+fn command_to_add(args: &GradeArgs, name: &str, adjustment: &Adjustment) -> String {
+    let change = match adjustment.change {
+        Change::Set(score) => format!("--set-score {score}"),
+        change => format!("--adjust {}", String::from(change)),
+    };
+    let [out, name, reason] = [&args.out.to_string_lossy(), name, &adjustment.reason].map(quoted);
+    format!("{} grade --out={out} --student={name} {change} --reason={reason} {KEEP}", typed_program())
 }

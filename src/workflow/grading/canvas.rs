@@ -32,12 +32,17 @@ pub(super) fn warning(class: &ClassFile) -> Option<String> {
             )
         });
     }
-    if class.assignment.is_some() || class.canvas_points.is_some() {
+    if class.canvas_points.is_some() {
         return None;
     }
     // The import asks which assignment an unknown column means.
     let others = class.canvas_columns.iter().filter(|column| column.max != max && column.max.0 > 0);
-    let example = others.min_by_key(|column| strsim::levenshtein(split(&column.header).0, &title))?;
+    // A name that the teacher has chosen is probably that of a new assignment, unless it is short for another one.
+    let can_be_meant =
+        |header: &str| class.assignment.is_none() || header.to_lowercase().contains(&title.to_lowercase());
+    let example = others
+        .filter(|column| can_be_meant(&column.header))
+        .min_by_key(|column| strsim::levenshtein(split(&column.header).0, &title))?;
     Some(format!(
         "the roster has no assignment `{title}`. If you import these {max} points into another one, Canvas does not scale them. \
          Name it and its maximum, for example with `raftlab grade --resume --assignment {} --canvas-points {}` and the same --out",

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
-use crate::grade::internal::{Adjustment, Grade, earlier_grades, sources_of};
+use crate::grade::internal::{Adjustments, Grade, earlier_grades, sources_of};
 use crate::lab::Points;
 
 /// The grades as they were when the command began, by the name of the submission.
@@ -12,13 +12,13 @@ use crate::lab::Points;
 pub(crate) struct Changes {
     scored: BTreeMap<String, Before>,
     /// The adjustments of the grades without a final score.
-    unscored: BTreeMap<String, Option<Adjustment>>,
+    unscored: BTreeMap<String, Adjustments>,
 }
 
 struct Before {
     score: Points,
     max: Points,
-    adjustment: Option<Adjustment>,
+    adjustments: Adjustments,
     /// The digest of the hand-in.
     program: String,
     /// Whether it is among the earlier grades already.
@@ -28,12 +28,12 @@ struct Before {
 impl Before {
     /// A grade without a final score has nothing to lose.
     fn of(grade: &Grade, is_kept: bool) -> Option<Before> {
-        let (adjustment, program) = (grade.adjustment.clone(), grade.manifest.program.clone());
-        Some(Before { score: grade.final_score()?, max: grade.max(), adjustment, program, is_kept })
+        let (adjustments, program) = (grade.adjustments.clone(), grade.manifest.program.clone());
+        Some(Before { score: grade.final_score()?, max: grade.max(), adjustments, program, is_kept })
     }
 
     fn has_other_score(&self, grade: &Grade) -> bool {
-        (Some(self.score), self.max, &self.adjustment) != (grade.final_score(), grade.max(), &grade.adjustment)
+        (Some(self.score), self.max, &self.adjustments) != (grade.final_score(), grade.max(), &grade.adjustments)
     }
 }
 
@@ -46,7 +46,7 @@ impl Changes {
         if let Some(before) = Before::of(grade, false).or_else(|| is_unfinished.then(replaced)?) {
             self.scored.insert(grade.name.clone(), before);
         } else {
-            self.unscored.insert(grade.name.clone(), grade.adjustment.clone());
+            self.unscored.insert(grade.name.clone(), grade.adjustments.clone());
         }
     }
 
@@ -62,7 +62,7 @@ impl Changes {
         let before = self.scored.get(&grade.name).filter(|before| !before.is_kept);
         let old = before.map(|before| (before.score, before.max));
         let new = grade.final_score().map(|score| (score, grade.max()));
-        if old == new && before.is_none_or(|before| before.adjustment == grade.adjustment) {
+        if old == new && before.is_none_or(|before| before.adjustments == grade.adjustments) {
             return None;
         }
         let [old, new] =
@@ -85,8 +85,9 @@ impl Changes {
     pub(super) fn take_text(&mut self, grade: &Grade, folder: &Path) -> Option<String> {
         let Some(before) = self.scored.remove(&grade.name) else {
             let earlier = self.unscored.remove(&grade.name)?;
-            let adjustment = grade.adjustment.as_ref().filter(|_| grade.adjustment != earlier)?;
-            return Some(format!("{}: had no score, now {} ({adjustment})", grade.name, grade.final_score()?));
+            let score =
+                grade.final_score().filter(|_| !grade.adjustments.is_empty() && grade.adjustments != earlier)?;
+            return Some(format!("{}: had no score, now {score} ({})", grade.name, grade.adjustments));
         };
         let is_replaced = before.program != grade.manifest.program;
         if !is_replaced && !before.has_other_score(grade) {
@@ -100,8 +101,8 @@ impl Changes {
         if sources_of(&before.program) != sources_of(&grade.manifest.program) {
             text.push_str(", with other sources");
         }
-        if let Some(adjustment) = &grade.adjustment {
-            text.push_str(&format!(" ({adjustment})"));
+        if !grade.adjustments.is_empty() {
+            text.push_str(&format!(" ({})", grade.adjustments));
         }
         if let Some(kept) = earlier_grades::newest(folder) {
             text.push_str(&format!("; the earlier grade is in {}", kept.display()));

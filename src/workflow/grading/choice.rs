@@ -12,8 +12,13 @@ const LISTED: usize = 12;
 
 /// Returns the error. `option` makes the command do what `to_change` says.
 pub(super) fn unclear(problem: &str, to_keep: &str, to_change: &str, option: &str) -> Failed {
-    let (keep, change) = (this_command_with(KEEP), this_command_with(option));
-    Failed::usage(format!("{problem}\nNothing has changed. {to_keep}:\n    {keep}\n{to_change}:\n    {change}"))
+    either(problem, (to_keep, KEEP), (to_change, option))
+}
+
+/// Returns the error. Each choice consists of its effect, and of the option that has it.
+pub(super) fn either(problem: &str, (first, one): (&str, &str), (second, other): (&str, &str)) -> Failed {
+    let [one, other] = [one, other].map(this_command_with);
+    Failed::usage(format!("{problem}\nNothing has changed. {first}:\n    {one}\n{second}:\n    {other}"))
 }
 
 fn this_command_with(option: &str) -> String {

@@ -4,7 +4,7 @@ use super::super::error::Exit;
 use super::super::output;
 use super::files::Files;
 use super::{canvas, earlier};
-use crate::grade::internal::{Adjustment, ClassFile, ClassFolder, Grade};
+use crate::grade::internal::{Adjustments, ClassFile, ClassFolder, Grade};
 use crate::report::count;
 
 /// A hand-in that a command grades.
@@ -12,7 +12,7 @@ pub(super) struct Planned {
     pub(super) name: String,
     pub(super) stored: Option<Grade>,
     /// The adjustment after the command.
-    pub(super) adjustment: Option<Adjustment>,
+    pub(super) adjustments: Adjustments,
     /// Whether raftlab finds no sources in it, although there is a stored grade.
     pub(super) is_unreadable: bool,
     /// Whether the stored runs are those of this hand-in.
@@ -27,7 +27,7 @@ impl Planned {
             return;
         }
         self.keeps_runs = earlier::rescore(grade, &folder.path.join(&self.name), &folder.class.terms).is_ok();
-        grade.adjust(self.adjustment.clone());
+        grade.adjust(self.adjustments.clone());
         if self.is_unreadable {
             grade.summary.obstacle = Some("its hand-in cannot be read".to_owned());
         }

@@ -7,7 +7,7 @@ use super::super::error::{Failed, wrong};
 use super::super::output;
 use super::changes::Changes;
 use super::choice::CHANGE;
-use crate::grade::internal::{ClassFile, ClassFolder, ClassTerms, Delivery, Details, Grade, OtherRuns};
+use crate::grade::internal::{ClassFile, ClassFolder, ClassTerms, Delivery, Details, Grade, OtherRuns, has_same_runs};
 use crate::lab::Policy;
 use crate::runner::{StoreError, StoredCampaign};
 
@@ -103,6 +103,20 @@ impl Earlier {
             }
         }
         Ok(())
+    }
+
+    /// Warns if new runs will stand beside those of a release that judges differently.
+    pub(super) fn warn_of_other_release(&self) {
+        let this = env!("CARGO_PKG_VERSION");
+        let mut played =
+            self.grades.iter().filter(|(grade, _)| grade.summary.played() > 0).map(|(grade, _)| &grade.manifest);
+        if let Some(other) = played.find(|stored| stored.raftlab != this && !has_same_runs(stored, this)) {
+            output::warning(&format!(
+                "raftlab {} has graded other students of this class, and this is {this}. The same code can get another score. \
+                 To treat all alike, use that release, or grade everybody into another --out",
+                other.raftlab.escape_debug()
+            ));
+        }
     }
 
     /// Computes all grades by the terms of the class. This also finishes the work of a command that was killed.

@@ -216,7 +216,16 @@ impl Files {
 
     /// Says how the score of a submission has changed, if it has. It does so once.
     pub(crate) fn change_of(&mut self, grade: &Grade) -> Option<String> {
-        self.changes.take_text(grade, &self.folder.path.join(&grade.name))
+        let mut text = self.changes.take_text(grade, &self.folder.path.join(&grade.name))?;
+        if self.details[&grade.name].origin.students.len() > 1 {
+            text += &format!("\n  this is the score of the whole team: {}", self.author(grade));
+        }
+        let in_canvas =
+            self.folder.class.canvas_points.filter(|max| *max != grade.max() && !grade.adjustments.is_empty());
+        if let (Some(max), Some(score)) = (in_canvas, grade.final_score()) {
+            text += &format!("\n  in canvas.csv, that is {} of {max}", score.scaled(grade.max(), max));
+        }
+        Some(text)
     }
 
     /// Writes the reports of the stored grades, if their terms have changed, and says which scores have.
@@ -250,7 +259,7 @@ impl Files {
 
     /// Returns the name that a submission has on the page of the class.
     fn author(&self, grade: &Grade) -> String {
-        let mut book = Gradebook { rows: vec![self.row(grade)], absent: vec![] };
+        let mut book = Gradebook { rows: vec![self.row(grade)], ..Gradebook::default() };
         book.identify(&self.folder.class.roster);
         book.rows[0].name()
     }
@@ -278,7 +287,8 @@ impl Files {
         let by_name: BTreeMap<&String, &Grade> =
             self.earlier.iter().chain(grades).map(|grade| (&grade.name, grade)).collect();
         let rows = class.submissions.iter().filter_map(|name| by_name.get(name)).map(|grade| self.row(grade));
-        let mut book = Gradebook { rows: rows.collect(), absent: vec![] };
+        let mut book =
+            Gradebook { rows: rows.collect(), absent: vec![], differences: class.terms.runs.differences.clone() };
         let lists = [
             (book.identify(&class.roster), "not in the roster, or not clearly"),
             (book.doubled(), "of the same student, so not in canvas.csv until you move one of their folders away"),

@@ -34,7 +34,7 @@ pub(crate) fn titles(lab: &Lab) -> String {
 impl Labs {
     /// Finds the tests of a class in its newest lab files that have all of them, or in the course's labs.
     pub(super) fn find(class: &ClassFile) -> Option<Labs> {
-        let course = LabTexts::of_course(class.terms.runs.services?);
+        let course = LabTexts::of_course(class.terms.runs.services?).with_parts(&class.terms.runs.parts);
         let files = class.history.labs().iter().rev().map(|version| &version.texts);
         files.chain([&course]).find_map(|texts| Labs::in_texts(texts, &class.terms))
     }

@@ -14,8 +14,8 @@ use super::parts::{self, Part};
 use super::replaced::{self, Relation};
 use super::student;
 use crate::grade::internal::{
-    Adjustment, ClassFile, ClassFolder, Decision, Delivery, Details, Effect, Grade, check_copy, check_room_for_reports,
-    copy_grade, sources_of,
+    Adjustments, ClassFile, ClassFolder, Decision, Delivery, Details, Effect, Grade, check_copy,
+    check_room_for_reports, copy_grade, sources_of,
 };
 use crate::runner::{StoredCampaign, TestPlan};
 
@@ -25,7 +25,7 @@ struct Transfer {
     /// Its name in the whole class.
     name: String,
     action: Action,
-    adjustment: Option<Adjustment>,
+    adjustments: Adjustments,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -65,6 +65,14 @@ pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {
             out.display()
         )));
     }
+    let counted = &folder.class.terms.counted;
+    let has_no_test_in_common = counted.iter().all(|test| !joined.terms.tests.contains_key(test));
+    if has_no_test_in_common && !counted.is_empty() && !joined.terms.counted.is_empty() {
+        return Err(Failed::usage(format!(
+            "{} contains the grades of another lab; choose another --out",
+            out.display()
+        )));
+    }
     let before = folder.class.clone();
     check_same_runs(&before, &joined, out)?;
     folder.class = with_decisions_of(&before, joined, out);
@@ -91,7 +99,9 @@ pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {
         }
         if let Some((grade, _)) = merged.grades.iter_mut().find(|(grade, _)| grade.name == transfer.name) {
             // A merge that was killed can have left an adjustment without its grade.
-            grade.adjustment = grade.adjustment.take().or(transfer.adjustment);
+            if grade.adjustments.is_empty() {
+                grade.adjustments = transfer.adjustments;
+            }
         }
     }
     merged.rescore(&folder)?;
@@ -123,28 +133,28 @@ fn transfers(parts: &[Part], whole: &ClassFolder, stored: &Earlier) -> Result<Ve
     let mut transfers = Vec::new();
     for ((part, (grade, details)), name) in grades().zip(student::names_in(whole, &owners)) {
         let (from, to) = (part.join(&grade.name), whole.path.join(&name));
-        let mut transfer = Transfer { from, name, action: Action::Replace, adjustment: grade.adjustment.clone() };
+        let mut transfer = Transfer { from, name, action: Action::Replace, adjustments: grade.adjustments.clone() };
         if let Some(current @ (own, own_details)) = stored.find(&transfer.name) {
             // Mailed work can reach the whole class before the slice with the student's upload does.
             let is_later_here = details.delivery == Delivery::Absent
                 || (details.delivery, own_details.delivery) == (Delivery::Uploaded, Delivery::Named);
-            transfer.action = match replaced::relation(sources_of(&grade.manifest.program), current, &to) {
-                Relation::Same => action_for_same_hand_in(grade, &transfer.from, own, &to)?,
-                Relation::Newer if !is_later_here => Action::Replace,
-                Relation::Newer | Relation::Older => {
-                    output::say(&format!("{} keeps its later hand-in", to.display()));
-                    Action::Skip
-                }
-            };
-            if own.adjustment.is_some() || !whole.class.history.adjustments_of(&own.name).is_empty() {
-                let theirs = grade.adjustment.as_ref().map(Adjustment::typed);
-                if theirs.is_some() && theirs != own.adjustment.as_ref().map(Adjustment::typed) {
+            transfer.action =
+                match replaced::relation(sources_of(&grade.manifest.program), &details.origin, current, &to) {
+                    Relation::Same => action_for_same_hand_in(grade, &transfer.from, own, &to)?,
+                    Relation::Newer if !is_later_here => Action::Replace,
+                    Relation::Newer | Relation::Older => {
+                        output::say(&format!("{} keeps its later hand-in", to.display()));
+                        Action::Skip
+                    }
+                };
+            if !own.adjustments.is_empty() || !whole.class.history.adjustments_of(&own.name).is_empty() {
+                if grade.adjustments.iter().any(|theirs| own.adjustments.like(theirs).is_none()) {
                     let (from, to) = (transfer.from.display(), to.display());
                     output::warning(&format!(
                         "{to} keeps its adjustment, although {from} has another one; --adjust changes it"
                     ));
                 }
-                transfer.adjustment.clone_from(&own.adjustment);
+                transfer.adjustments.clone_from(&own.adjustments);
             }
         }
         transfers.push(transfer);

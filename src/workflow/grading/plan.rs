@@ -16,7 +16,8 @@ use crate::grade::{Class, ClassFolder, ClassTerms, HandIn, Language, SubmissionF
 use crate::lab::Seeds;
 use crate::runner::Manifest;
 use crate::workflow::campaign::estimate;
-use crate::workflow::campaign::plan::{SEED, cores};
+use crate::workflow::campaign::plan::SEED;
+use crate::workflow::workers::{Job, workers};
 
 /// Returns the class of these hand-ins. It has no tools and no deadline yet.
 pub(crate) fn class(args: &GradeArgs, labs: &Labs, intake: &Intake, folder: &mut ClassFolder) -> Result<Class, Failed> {
@@ -69,7 +70,7 @@ pub(super) fn empty(args: &GradeArgs, labs: &Labs, terms: &ClassTerms, out: &Pat
         secret: Seed(0),
         out: out.to_owned(),
         resumes: args.resume,
-        jobs: args.jobs.map_or_else(cores, usize::from),
+        jobs: workers(args.jobs, Job::Heavy),
         deadline: None,
         step: args.stuck_after,
         submission_time: args.submission_time,

@@ -64,10 +64,10 @@ fn adjust(args: &GradeArgs, typed: &str, folder: &mut ClassFolder, earlier: &mut
         folder.class.add([name.clone()]);
     }
     for (grade, details) in earlier.grades.iter_mut().filter(|(grade, _)| grade.name == name) {
-        let adjusted =
-            Adjusted { name: &name, current: grade.adjustment.clone(), max: grade.max(), repeats_hand_in: false };
+        let (current, computed) = (grade.adjustments.clone(), Some(grade.computed_score()));
+        let adjusted = Adjusted { name: &name, current, computed, max: grade.max(), repeats_hand_in: false };
         grade.adjust(adjusting::decide(args, &mut folder.class, adjusted)?);
-        if details.delivery == Delivery::Absent && grade.adjustment.is_some() && !grade.has_set_score() {
+        if details.delivery == Delivery::Absent && !grade.adjustments.is_empty() && !grade.has_set_score() {
             return Err(Failed::usage(format!("{typed} has no hand-in, and so no score to adjust; use --set-score")));
         }
     }

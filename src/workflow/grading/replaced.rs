@@ -1,11 +1,12 @@
 //! Decides whether a hand-in takes the place of its student's current one. A replaced hand-in only comes back on request.
 
+use std::cmp::Ordering;
 use std::path::Path;
 
 use super::super::error::Failed;
 use super::super::grade_options::GradeArgs;
 use super::choice::{RESTORE, unclear};
-use crate::grade::internal::{Delivery, Details, Grade, earlier_grades, sources_of};
+use crate::grade::internal::{Delivery, Details, Grade, Origin, earlier_grades, sources_of};
 
 /// How a hand-in relates to the stored grade of its student.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -17,13 +18,20 @@ pub(super) enum Relation {
 }
 
 /// Compares a hand-in with the grade in `folder`. `sources` is its fingerprint, which is empty if raftlab cannot read it.
-pub(super) fn relation(sources: &str, (grade, details): &(Grade, Details), folder: &Path) -> Relation {
+pub(super) fn relation(sources: &str, origin: &Origin, (grade, details): &(Grade, Details), folder: &Path) -> Relation {
     if sources == sources_of(&grade.manifest.program) {
         return Relation::Same;
     }
     // A student who has mailed the code often uploads a note instead.
     let is_note = sources.is_empty() && matches!(details.delivery, Delivery::Named | Delivery::Absent);
-    if is_note || !earlier_grades::of_hand_in(folder, sources).is_empty() { Relation::Older } else { Relation::Newer }
+    let replaced = earlier_grades::of_hand_in(folder, sources);
+    let is_older = match origin.compare_uploads(&details.origin) {
+        Some(Ordering::Less) => true,
+        // A student can go back to earlier code. But if this very upload was replaced, the teacher has restored an older one.
+        Some(Ordering::Greater) => replaced.iter().any(|kept| Details::read(kept).origin.uploaded == origin.uploaded),
+        Some(Ordering::Equal) | None => !replaced.is_empty(),
+    };
+    if is_note || is_older { Relation::Older } else { Relation::Newer }
 }
 
 /// Returns whether the command asks for an older hand-in of the grade in `folder`.

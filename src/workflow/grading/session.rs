@@ -1,5 +1,6 @@
 //! `raftlab grade` with hand-ins, up to the first build. Nothing in the folder changes before all checks have passed.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use super::super::error::{Exit, Failed, wrong};
@@ -16,9 +17,9 @@ use super::progress::Progress;
 use super::replaced::{self, Relation};
 use super::terms::{self, Scope};
 use super::{folder, plan, tools};
-use crate::golang::release_of;
+use crate::golang::{Solution, release_of};
 use crate::grade::internal::{
-    Adjustment, Class, ClassFile, ClassFolder, Delivery, Details, Grade, Language, Setup, check_stored, fingerprint,
+    Class, ClassFile, ClassFolder, Delivery, Details, Grade, Language, Setup, check_stored, fingerprint,
 };
 
 /// A grading that has passed its checks.
@@ -52,29 +53,32 @@ impl Session {
         let mut intake = Intake::read(args, &folder)?;
         earlier.check_damage(|name| intake.has(name))?;
         let labs = update_terms(args, &mut folder, &intake, &earlier)?;
+        compare_skeleton(args, &mut folder.class, &labs)?;
 
         let Comparison { relations, sources } = compare(args, &folder, &labs, &mut intake, &earlier)?;
         let details = details(args, &labs, &intake, &earlier, &relations);
         let mut resumed: Vec<_> = earlier.grades.extract_if(.., |(grade, _)| intake.has(&grade.name)).collect();
         earlier.check_runs(&folder, &before, args.change_decisions)?;
         earlier.rescore(&folder)?;
-        let mut adjustment_of = |name: &str, current: Option<Adjustment>| {
+        let mut adjustments_of = |name: &str, stored: Option<&Grade>| {
             let repeats_hand_in = relations.get(name).is_some_and(|relation| *relation != Relation::Newer);
-            let grade = Adjusted { name, current, max: folder.class.terms.max(), repeats_hand_in };
+            let current = stored.map(|grade| grade.adjustments.clone()).unwrap_or_default();
+            let computed = stored.filter(|_| repeats_hand_in).map(Grade::computed_score);
+            let grade = Adjusted { name, current, computed, max: folder.class.terms.max(), repeats_hand_in };
             adjusting::decide(args, &mut folder.class, grade)
         };
         let mut skips_unfinished = false;
         for (grade, _) in earlier.grades.iter_mut().filter(|(grade, _)| relations.contains_key(&grade.name)) {
-            grade.adjust(adjustment_of(&grade.name, grade.adjustment.clone())?);
+            grade.adjust(adjustments_of(&grade.name, Some(grade))?);
             earlier.outdated.insert(grade.name.clone());
             skips_unfinished |= grade.final_score().is_none();
         }
         let mut planned = Vec::new();
         for (upload, _) in &intake.hand_ins {
             let stored = resumed.extract_if(.., |(grade, _)| grade.name == upload.name).next().map(|(grade, _)| grade);
-            let adjustment = adjustment_of(&upload.name, stored.as_ref().and_then(|grade| grade.adjustment.clone()))?;
+            let adjustments = adjustments_of(&upload.name, stored.as_ref())?;
             let is_unreadable = sources.get(&upload.name).is_some_and(Option::is_none);
-            planned.push(Planned { name: upload.name.clone(), stored, adjustment, is_unreadable, keeps_runs: false });
+            planned.push(Planned { name: upload.name.clone(), stored, adjustments, is_unreadable, keeps_runs: false });
         }
 
         let class = plan::class(args, &labs, &intake, &mut folder)?;
@@ -83,6 +87,9 @@ impl Session {
         planned.iter_mut().for_each(|one| one.keeps_runs = continued.contains(&one.name));
         for grade in planned.iter().filter(|one| one.keeps_runs).filter_map(|one| one.stored.as_ref()) {
             earlier::check_seeds(grade, &folder)?;
+        }
+        if !planned.is_empty() {
+            earlier.warn_of_other_release();
         }
         // Feedback has the name from the roster as its title.
         if folder.class.roster != before.roster {
@@ -111,7 +118,7 @@ impl Session {
         self.files.begin(&self.intake)?;
         let is_adjusting = adjusting::request(args)?.is_some();
         let mut adjustments = BTreeMap::new();
-        for Planned { name, stored, adjustment, keeps_runs, .. } in self.planned.drain(..) {
+        for Planned { name, stored, adjustments: own, keeps_runs, .. } in self.planned.drain(..) {
             if !keeps_runs && !is_adjusting && stored.as_ref().is_some_and(Grade::has_set_score) {
                 output::warning(&format!(
                     "the score of {name} is set by hand, so the new hand-in does not change it; `--adjust none` lets it count"
@@ -119,7 +126,7 @@ impl Session {
             }
             // A grade that could not be read can still have an adjustment in its folder.
             if stored.is_some() || is_adjusting {
-                adjustments.insert(name, adjustment);
+                adjustments.insert(name, own);
             }
         }
         let hand_ins = self.intake.hand_ins.iter().map(|(upload, hand_in)| (upload.name.clone(), hand_in.clone()));
@@ -162,6 +169,22 @@ fn update_terms(
     Ok(labs)
 }
 
+/// Stores how the course's repository differs from MIT's, and warns of that. Fails if raftlab cannot run one of the labs.
+fn compare_skeleton(args: &GradeArgs, class: &mut ClassFile, labs: &Labs) -> Result<(), Failed> {
+    let Some(skeleton) = terms::skeleton(args, class)?.and_then(Solution::find) else { return Ok(()) };
+    let mut differences = skeleton.differences(&labs.tests, |_| true);
+    // The limits of the staff's tester apply.
+    differences.limits.clear();
+    if let Some(refusal) = differences.refused.first() {
+        return Err(Failed::trouble(format!("with this --skeleton, {refusal}. Nothing is graded.")));
+    }
+    for sentence in differences.sentences() {
+        output::warning(&format!("the skeleton differs from MIT's. {sentence}"));
+    }
+    class.terms.runs.differences = differences;
+    Ok(())
+}
+
 /// Compares the hand-ins with the stored grades, and removes those from `intake` that must not be graded.
 fn compare(
     args: &GradeArgs,
@@ -180,13 +203,13 @@ fn compare(
         let Some(stored @ (grade, details)) = earlier.find(name) else { continue };
         let path = folder.path.join(name);
         let sources = fingerprint(name, hand_in, &labs.conditions, &launcher);
-        let mut relation = replaced::relation(sources.as_deref().unwrap_or_default(), stored, &path);
+        let mut relation = replaced::relation(sources.as_deref().unwrap_or_default(), &upload.origin, stored, &path);
         // A skeleton changes the sources. So another one can make a replaced hand-in look new, and the current one old.
         if relation == Relation::Older || relation == Relation::Newer && details.delivery == Delivery::Named {
             for skeleton in folder.class.earlier_skeletons() {
                 let (other, _files) = intake.with_skeleton(upload, skeleton)?;
                 let sources = fingerprint(name, &other, &labs.conditions, &launcher);
-                match sources.map(|sources| replaced::relation(&sources, stored, &path)) {
+                match sources.map(|sources| replaced::relation(&sources, &upload.origin, stored, &path)) {
                     Some(Relation::Same) => {
                         relation = Relation::Newer;
                         break;
@@ -249,6 +272,10 @@ fn details(
         if let Some((_, stored)) = earlier.find(&upload.name)
             && relations.get(&upload.name) == Some(&Relation::Same)
         {
+            if details.origin.compare_uploads(&stored.origin) == Some(Ordering::Less) {
+                details.origin = stored.origin.clone();
+            }
+            details.origin.uploaded = details.origin.uploaded.or(stored.origin.uploaded);
             details.origin.is_late |= args.student.is_some() && stored.origin.is_late;
             if stored.delivery == Delivery::Named {
                 details.delivery = Delivery::Named;

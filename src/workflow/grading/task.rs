@@ -5,7 +5,8 @@ use std::process::ExitCode;
 
 use crate::cluster::{Implementation, LabKind, TesterSettings};
 use crate::golang::{Programs, Solution, Tester, Trouble, compile_lab, is_compiled, is_confirmed, load_lab};
-use crate::grade::{Job, Language, MODULE, Supervised, Task, added_files, own_files, write_remarks};
+use crate::grade::{Job, Language, MODULE, Supervised, Task, added_files, named, own_files, write_remarks};
+use crate::lab::{Differences, Lab};
 use crate::sources::{Listing, Package};
 use crate::wasm;
 use crate::workflow::error::{Exit, Failed};
@@ -51,6 +52,7 @@ fn compile() -> Result<ExitCode, Failed> {
         let error = match compile_lab(&solution, part, &out, Some(&added)) {
             Ok(own) => {
                 remarks.extend(own);
+                remarks.extend(own_tester(&solution, part));
                 has_program = true;
                 continue;
             }
@@ -72,6 +74,17 @@ fn compile() -> Result<ExitCode, Failed> {
     errors.dedup();
     errors.iter().for_each(|error| output::error(error));
     Ok(if has_program || errors.is_empty() { Exit::Passed } else { Exit::Failed }.into())
+}
+
+/// Returns a remark if a hand-in has other tests of a lab than MIT, or another tester. Without `--skeleton`, only this shows a
+/// change that the course has made.
+fn own_tester(solution: &Solution, part: LabKind) -> Option<String> {
+    let course = Lab::built_in(solution.numbering(), solution.surroundings());
+    let tests: Vec<_> = course.tests().filter(|test| test.lab() == part).cloned().collect();
+    let Differences { tests_not_run, changed_tests, changed_tester, .. } = solution.differences(&tests, |_| true);
+    let names = [tests_not_run, changed_tests, changed_tester].concat();
+    (!names.is_empty())
+        .then(|| format!("has tests or a tester that raftlab does not run, as they are not MIT's: {}", named(&names)))
 }
 
 /// A submission that is ready to play. It holds all that needs its files, because the process cannot read them later.

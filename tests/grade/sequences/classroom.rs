@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::fs;
 use std::path::PathBuf;
 
-use super::model::{DOWNLOADS, FIRST_OPTIONS, LOGINS, TESTS, Terms};
+use super::model::{DOWNLOADS, FIRST_OPTIONS, LOGINS, TESTS, Terms, UPLOADS_OF_NOE};
 use crate::common::{self, Ended, fixture};
 use crate::go_class::class;
 use crate::school::{Files, School, files};
@@ -125,7 +125,7 @@ fn stored_runs(beats_too_often: bool, tests: usize) -> String {
 fn prepare() -> School {
     let school = School::for_go();
     school.bench.write("roster.csv", ROSTER);
-    let pack = "mkdir -p src/raft download0 download1 && echo 'module 6.5840' >src/go.mod
+    let pack = "mkdir -p src/raft download0 download1 upload1 upload2 && echo 'module 6.5840' >src/go.mod
         for name in good beats good-later beats-later; do
             echo \"package raft // $name\" >src/raft/raft.go && tar -czf $name.tgz src
         done
@@ -136,6 +136,10 @@ fn prepare() -> School {
             let upload = format!("download{download}/{}_1{student}_90{student}_lab.tgz", UPLOADS[student]);
             fs::copy(school.bench.path(format!("{archive}.tgz")), school.bench.path(upload)).expect("it is there");
         }
+    }
+    for (number, archive) in UPLOADS_OF_NOE.iter().enumerate().skip(1) {
+        let upload = format!("upload{number}/noeann_13_9{number}3_lab.tgz");
+        fs::copy(school.bench.path(format!("{archive}.tgz")), school.bench.path(upload)).expect("it is there");
     }
     for (out, slice) in [("grades", "1/1"), ("slice1", "1/2"), ("slice2", "2/2")] {
         let command =

@@ -12,6 +12,10 @@ pub(super) const FIRST_OPTIONS: &str = "--edition 2024 --test 3A -n 2 --roster r
 /// The names of the archives in both downloads. Noe has only uploaded something by the second one.
 pub(super) const DOWNLOADS: [&[&str]; 2] = [&["good", "beats", "damaged"], &["good", "beats", "damaged", "good-later"]];
 
+/// The archives of all her uploads, the earliest first. She returns to her first code.
+pub(super) const UPLOADS_OF_NOE: [&str; 3] = ["good-later", "beats", "good-later"];
+const NOE: usize = 3;
+
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) enum Command {
     Class {
@@ -27,7 +31,12 @@ pub(super) enum Command {
     Adjust {
         student: usize,
         change: Change,
+        keeps_others: bool,
     },
+    /// Ann Noe's upload with this number in Canvas. Her first one is in the second download.
+    Upload(usize),
+    /// Grades a download for another part.
+    NextLab,
     /// Edits one test in the lab file, and applies the file.
     Lab {
         test: usize,
@@ -49,7 +58,8 @@ pub(super) enum Options {
     LabFile,
 }
 
-#[derive(Clone, Copy, PartialEq, Debug)]
+/// In the order in which they apply.
+#[derive(Clone, Copy, PartialEq, PartialOrd, Debug)]
 pub(super) enum Change {
     None,
     SetFour,
@@ -65,16 +75,21 @@ impl Command {
         let student = random.random_range(0..LOGINS.len());
         let options = one_of(random, &[Options::Nothing, Options::OfFirstCommand, Options::LabFile]);
         let archive = one_of(random, &["good-later", "beats-later"]);
-        let change = one_of(random, &[Change::None, Change::SetFour, Change::SetFour, Change::LessOne]);
+        let change =
+            one_of(random, &[Change::None, Change::SetFour, Change::SetFour, Change::LessOne, Change::LessTenth]);
         let test = random.random_range(0..TESTS.len());
-        match random.random_range(0..16) {
+        match random.random_range(0..21) {
             0..2 => Command::Class { download: random.random_range(0..2), options },
             2..6 => Command::Late { student, archive, options, has_penalty: random.random_ratio(1, 3) },
-            6..9 => Command::Adjust { student, change },
+            6..9 | 15..17 => {
+                Command::Adjust { student, change, keeps_others: change != Change::None && random.random() }
+            }
             9..12 => Command::Lab { test, points: one_of(random, &[500, 750, 9000]), is_hidden: random.random() },
             12 => Command::Deduct(one_of(random, &[0, 20, 50])),
             13 => Command::Policy(one_of(random, &["standard", "tests", "strict"])),
             14 => Command::Tests(test + 1),
+            17..19 => Command::Upload(random.random_range(1..UPLOADS_OF_NOE.len())),
+            19 => Command::NextLab,
             _ => Command::Merge,
         }
     }
@@ -97,7 +112,12 @@ impl Command {
                 let penalty = if has_penalty { adjusting(Change::LessTenth) } else { "" };
                 format!("grade {archive}.tgz --student {} --resume {} {penalty}", LOGINS[student], repeated(options))
             }
-            Command::Adjust { student, change } => format!("grade --student {} {}", LOGINS[student], adjusting(change)),
+            Command::Adjust { student, change, keeps_others } => {
+                let keep = if keeps_others { "--keep-adjustments" } else { "" };
+                format!("grade --student {} {} {keep}", LOGINS[student], adjusting(change))
+            }
+            Command::Upload(number) => format!("grade upload{number} --resume"),
+            Command::NextLab => "grade download1 --resume --test 3B".to_owned(),
             Command::Lab { .. } => "grade --resume --lab points.toml".to_owned(),
             Command::Deduct(percent) => format!("grade --resume --deduct heartbeat-rate={percent}"),
             Command::Policy(name) => format!("grade --resume --policy {name}"),
@@ -109,6 +129,7 @@ impl Command {
     pub(super) fn student(self) -> Option<usize> {
         match self {
             Command::Late { student, .. } | Command::Adjust { student, .. } => Some(student),
+            Command::Upload(_) => Some(NOE),
             _ => None,
         }
     }
@@ -121,6 +142,7 @@ impl Command {
         match self {
             Command::Class { download, .. } => DOWNLOADS[download].iter().copied().enumerate().collect(),
             Command::Late { student, archive, .. } => vec![(student, archive)],
+            Command::Upload(number) => vec![(NOE, UPLOADS_OF_NOE[number])],
             _ => vec![],
         }
     }
@@ -161,24 +183,61 @@ pub(super) struct Student {
     /// The numbers of tests that the current one has begun, and finished.
     begun: usize,
     finished: usize,
-    /// Each with the maximum at its time. The current one comes last.
-    adjustments: Vec<(Change, u64)>,
+    /// The number of the upload that is the current hand-in, and the replaced hand-ins that have had one.
+    upload: Option<usize>,
+    replaced_uploads: Vec<usize>,
+    /// What the student has had. The current ones come last.
+    adjustments: Vec<Adjustments>,
 }
+
+/// Each change with the maximum at its time.
+type Adjustments = Vec<(Change, u64)>;
 
 impl Student {
     pub(super) fn beats_too_often(&self) -> bool {
         self.hand_ins.last().is_some_and(|archive| archive.starts_with("beats"))
     }
 
-    fn has_had(&self, change: Change) -> Option<u64> {
-        self.adjustments.iter().rfind(|(own, _)| *own == change).map(|(_, max)| *max)
+    fn current(&self) -> Adjustments {
+        self.adjustments.last().cloned().unwrap_or_default()
     }
 
-    fn adjust(&mut self, change: Change, max: u64) {
-        if self.adjustments.last().is_none_or(|(last, _)| *last != change) {
-            self.adjustments.push((change, max));
+    fn has(&self, change: Change) -> bool {
+        self.current().iter().any(|(own, _)| *own == change)
+    }
+
+    fn has_had(&self, change: Change) -> Option<u64> {
+        self.adjustments.iter().flatten().rfind(|(own, _)| *own == change).map(|(_, max)| *max)
+    }
+
+    fn adjust(&mut self, change: Change, max: u64, keeps_others: bool) {
+        let mut all = if keeps_others { self.current() } else { vec![] };
+        all.retain(|(own, _)| *own != change);
+        all.extend((change != Change::None).then_some((change, max)));
+        all.sort_by(|one, other| one.partial_cmp(other).unwrap());
+        self.adjustments.push(all);
+    }
+
+    /// Returns whether a hand-in takes the place of the current one.
+    fn is_newer(&self, archive: &str, upload: Option<usize>) -> bool {
+        match upload.zip(self.upload) {
+            _ if self.hand_ins.last() == Some(&archive) => false,
+            Some((new, current)) if new != current => new > current && !self.replaced_uploads.contains(&new),
+            _ => !self.hand_ins.contains(&archive),
         }
     }
+}
+
+fn applied(adjustments: &Adjustments, earned: u64, max: u64) -> u64 {
+    adjustments.iter().fold(earned, |score, (change, old_max)| {
+        let scaled = |points: f64| (points * max as f64 / *old_max as f64).round() as u64;
+        match change {
+            Change::None => score,
+            Change::SetFour => scaled(400.0),
+            Change::LessOne => score.saturating_sub(scaled(100.0)),
+            Change::LessTenth => score - score / 10,
+        }
+    })
 }
 
 impl Model {
@@ -187,7 +246,7 @@ impl Model {
             Terms { points: [500; 3], is_hidden: [false; 3], counted: 3, policy: "standard", deduction: Some(10) };
         let students = std::array::from_fn(|student| {
             let hand_ins = Vec::from_iter(DOWNLOADS[0].get(student).copied());
-            Student { hand_ins, begun: 3, finished: if student < 2 { 3 } else { 0 }, adjustments: vec![] }
+            Student { hand_ins, begun: 3, finished: if student < 2 { 3 } else { 0 }, ..Student::default() }
         });
         Model { terms, students, has_lab: false, named_policies: vec![] }
     }
@@ -197,23 +256,28 @@ impl Model {
     }
 
     pub(super) fn score(&self, student: usize) -> Option<u64> {
-        let (student, max) = (&self.students[student], self.max());
-        let (change, old_max) = student.adjustments.last().copied().unwrap_or((Change::None, max));
-        let scaled = |points: f64| (points * max as f64 / old_max as f64).round() as u64;
+        let own = &self.students[student];
+        let has_score = own.has(Change::SetFour) || own.finished >= self.terms.counted;
+        has_score.then(|| applied(&own.current(), self.earned(own), self.max()))
+    }
+
+    fn earned(&self, student: &Student) -> u64 {
+        let max: u64 = self.terms.points[..self.terms.counted.min(student.finished)].iter().sum();
         let lost = match self.terms.policy {
             _ if !student.beats_too_often() => 0,
             "strict" => 100,
             "standard" => self.terms.deduction.unwrap_or(5),
             _ => self.terms.deduction.unwrap_or(0),
         };
-        let earned = max - max * lost / 100;
-        match change {
-            Change::SetFour => Some(scaled(400.0)),
-            _ if student.finished < self.terms.counted => None,
-            Change::None => Some(earned),
-            Change::LessOne => Some(earned.saturating_sub(scaled(100.0))),
-            Change::LessTenth => Some(earned - earned / 10),
-        }
+        max - max * lost / 100
+    }
+
+    /// Returns whether a penalty raises a score if it replaces the adjustments. The score of a new hand-in can be any.
+    fn would_rise(&self, student: usize, change: Change, is_new: bool) -> bool {
+        let (own, max) = (&self.students[student], self.max());
+        let earned = if is_new { max } else { self.earned(own) };
+        let is_penalty = change >= Change::LessOne && !own.has(change);
+        is_penalty && applied(&vec![(change, max)], earned, max) > applied(&own.current(), earned, max)
     }
 
     /// Returns the students whose missing runs this command would make.
@@ -247,20 +311,34 @@ impl Model {
                     model.grade(command, false);
                 }
             }
-            Command::Late { student, archive, .. } => {
+            Command::Late { student, archive, has_penalty, .. } => {
+                let own = &self.students[student];
+                let is_new = !own.hand_ins.contains(&archive);
+                let is_repeated = own.has_had(Change::LessTenth).is_some() && !is_new;
+                if has_penalty && !is_repeated && self.would_rise(student, Change::LessTenth, is_new) {
+                    return Expected::Refused;
+                }
                 kept.grade(command, false);
                 if kept.students[student].hand_ins.last() != Some(&archive) {
                     changed.insert(self.clone()).grade(command, true);
                 }
             }
-            Command::Adjust { student, change } => {
+            Command::Upload(_) => kept.grade(command, false),
+            Command::NextLab => return Expected::Refused,
+            Command::Adjust { student, change, keeps_others } => {
                 let own = &self.students[student];
-                if own.hand_ins.is_empty() && change == Change::LessOne {
+                let keeps_set_score = own.has(Change::SetFour) && (keeps_others || own.has(change));
+                let has_nothing_to_reduce = own.hand_ins.is_empty() && change >= Change::LessOne && !keeps_set_score;
+                let is_scaled = matches!(change, Change::SetFour | Change::LessOne)
+                    && own.has_had(change).is_some_and(|max| max != self.max());
+                let would_rise = !keeps_others && self.would_rise(student, change, false);
+                if has_nothing_to_reduce || would_rise && !is_scaled {
                     return Expected::Refused;
                 }
-                let had_other_max = change != Change::None && own.has_had(change).is_some_and(|max| max != self.max());
-                let model = if had_other_max { changed.insert(self.clone()) } else { &mut kept };
-                model.students[student].adjust(change, self.max());
+                if !own.has(change) {
+                    let model = if is_scaled { changed.insert(self.clone()) } else { &mut kept };
+                    model.students[student].adjust(change, self.max(), keeps_others);
+                }
             }
             Command::Lab { .. } => {
                 if !self.has_lab && self.lacks_runs(3) {
@@ -317,13 +395,22 @@ impl Model {
         for (index, archive) in command.hand_ins() {
             let student = &mut self.students[index];
             let is_known = student.hand_ins.contains(&archive);
-            if !is_known || restores {
+            let upload = match command {
+                Command::Upload(number) => Some(number),
+                Command::Class { .. } if index == NOE => Some(0),
+                _ => None,
+            };
+            if student.is_newer(archive, upload) || restores {
                 student.hand_ins.push(archive);
+                student.replaced_uploads.extend(std::mem::replace(&mut student.upload, upload));
                 (student.begun, student.finished) = (counted, 0);
+            } else if student.hand_ins.last() == Some(&archive) {
+                student.upload = student.upload.max(upload);
             }
-            let is_repeated = is_known && student.has_had(Change::LessTenth).is_some();
+            let is_repeated =
+                is_known && student.has_had(Change::LessTenth).is_some() || student.has(Change::LessTenth);
             if matches!(command, Command::Late { has_penalty: true, .. }) && !is_repeated {
-                student.adjust(Change::LessTenth, max);
+                student.adjust(Change::LessTenth, max, false);
             }
         }
     }

@@ -140,7 +140,8 @@ impl<'a> Contracts<'_, 'a> {
             }
             Due::Snapshot { .. } => {
                 let sentence = format!("{server} started with a saved snapshot, and did not give it to Restore");
-                let maker = self.record.interfaces.lives[&server].constructor.iter().find(|place| !place.is_in_raft());
+                let maker =
+                    self.record.interfaces.lives[&server].constructor.iter().find(|place| self.is_of_service(place));
                 Breach::new(at, Duty::RestoreSnapshot, sentence).line(maker, "this function started the server")
             }
         }
@@ -210,7 +211,7 @@ impl<'a> Contracts<'_, 'a> {
         let sentence = format!(
             "{server} gave Raft a snapshot with index {index}, but had made it after the entry with index {covered}"
         );
-        let caller = statement.iter().find(|place| !place.is_in_raft());
+        let caller = statement.iter().find(|place| self.is_of_service(place));
         Some(Breach::new(at, Duty::MatchSnapshot, sentence).line(caller, "this line gave the snapshot to Raft"))
     }
 
@@ -226,7 +227,7 @@ impl<'a> Contracts<'_, 'a> {
         let sentence = format!("the service of {server} gave Raft an empty snapshot for index {index}");
         Breach::new(at, Duty::KeepState, sentence)
             .line(exit.and_then(|exit| exit.statement.first()), "Snapshot returned no bytes here")
-            .line(statement.iter().find(|place| !place.is_in_raft()), "this line gave them to Raft")
+            .line(statement.iter().find(|place| self.is_of_service(place)), "this line gave them to Raft")
     }
 
     /// Returns the empty snapshot with which a server of the finding has cut its log.

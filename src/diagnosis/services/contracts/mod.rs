@@ -141,7 +141,7 @@ impl Contracts<'_, '_> {
             Fact::Panicked { place, message, .. } => Some((SourcePlace::parse(place), message)),
             _ => None,
         });
-        let panic = panic.filter(|(place, _)| !place.is_in_raft());
+        let panic = panic.filter(|(place, _)| self.is_of_service(place));
         let has_panicked = panic.is_some();
         let is_of_size = finding.is_about(Subject::Sizes);
         let has_failed = finding.is_result_of_service() || self.is_standstill() || has_panicked;

@@ -24,6 +24,10 @@ fn ended(exchange: &Exchange<'_>) -> String {
 }
 
 impl<'a> Contracts<'_, 'a> {
+    pub(super) fn is_of_service(&self, place: &SourcePlace) -> bool {
+        !self.explainer.listing.is_in_raft(&place.file)
+    }
+
     pub(super) fn function_of(&self, place: &SourcePlace) -> Option<FunctionId<'a>> {
         self.explainer.line(place).map(|line| (line.file, line.owner.first))
     }

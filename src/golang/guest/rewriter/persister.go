@@ -18,6 +18,13 @@ func (p *parsedPackage) providePersister() (notes []string) {
 	ours := parse(*p.Persister)
 	place := slices.IndexFunc(p.own, func(file *parsedFile) bool { return file.Name == persisterFile })
 	if place >= 0 {
+		// A course can move types of its tester here, which raftlab's tester has, too.
+		replaced := setOf(declared(p.added...))
+		isReplaced := func(name string) bool { return replaced[name] && ast.IsExported(name) }
+		if slices.ContainsFunc(declared(p.own[place]), isReplaced) {
+			p.check()
+			p.own[place] = p.reduced(p.own[place], func(one ast.Decl) bool { return !slices.ContainsFunc(namesOf(one), isReplaced) }, nil)
+		}
 		usual := setOf(declared(ours))
 		others := slices.DeleteFunc(declared(p.own[place]), func(name string) bool { return usual[name] })
 		if len(others) > 0 {

@@ -145,7 +145,10 @@ func (p *parsedPackage) reduced(file *parsedFile, isKept func(ast.Decl) bool, st
 	for _, spec := range file.tree.Imports {
 		// The package in the folder tester1 is called tester.
 		name := path.Base(strings.TrimSuffix(importPath(spec), "/v2"))
-		isUsed := used[name+"."] || used[strings.TrimRight(name, "1")+"."]
+		isUsed := used[name+"."] || used[strings.TrimRight(name, "0123456789")+"."]
+		if other := p.others[importPath(spec)]; other != nil {
+			isUsed = isUsed || used[other.Name+"."]
+		}
 		if spec.Name != nil {
 			isUsed = used[spec.Name.Name+"."]
 		}

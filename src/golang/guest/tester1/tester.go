@@ -42,6 +42,7 @@ func Annotate(tag, title, details string) {
 func AnnotateInfo(title, details string)                          { Annotate(TAG_INFO, title, details) }
 func AnnotateInfoInterval(_ int64, title, details string)         { AnnotateInfo(title, details) }
 func PostAnnotatorInfoInterval(_ int64, title, details string)    { AnnotateInfo(title, details) }
+func AnnotatePoint(tag, title, details string)                    { Annotate(tag, title, details) }
 func AnnotatePointColor(tag, title, details, _ string)            { Annotate(tag, title, details) }
 func AnnotateInterval(tag string, _ int64, title, details string) { Annotate(tag, title, details) }
 func AnnotateContinuous(tag, title, details string)               { Annotate(tag, title, details) }

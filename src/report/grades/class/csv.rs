@@ -69,7 +69,7 @@ fn verdicts(row: &Row<'_>) -> [String; VERDICTS.len()] {
         row.grade.why_no_score().map(rule_name).unwrap_or_default(),
         if row.is_late { "late" } else { "" }.to_owned(),
         arithmetic::deductions(&row.grade.charge()).unwrap_or_default(),
-        row.grade.adjustment.as_ref().map(ToString::to_string).unwrap_or_default(),
+        row.grade.adjustments.to_string(),
     ]
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::grade::internal::{Grade, Student, find_students};
-use crate::lab::Points;
+use crate::lab::{Differences, Points};
 use crate::report::grades::mark;
 use crate::report::plain::line;
 
@@ -36,6 +36,8 @@ pub(crate) struct Gradebook<'a> {
     pub(crate) rows: Vec<Row<'a>>,
     /// The students of the roster who have handed in nothing.
     pub(crate) absent: Vec<Student>,
+    /// How the course's skeleton differs from MIT's.
+    pub(crate) differences: Differences,
 }
 
 /// The state of such a student.

@@ -28,6 +28,7 @@ struct Page<'a> {
     title: &'a str,
     overview: String,
     policy: Option<String>,
+    differences: Vec<String>,
     max: Points,
     /// What the class would get under each named policy, as far as the runs tell.
     presets: Vec<Alternative>,
@@ -90,7 +91,7 @@ struct Line {
     /// The points that the tests have lost, unless there are none.
     lost: Option<Points>,
     deductions: Vec<String>,
-    adjustment: Option<String>,
+    adjustments: Vec<String>,
     /// What is unusual.
     notes: String,
     /// The score under each named policy.
@@ -123,6 +124,7 @@ impl Gradebook<'_> {
             title,
             overview: self.overview().unwrap_or_default(),
             policy: grades.iter().find_map(|grade| grade.policy()).map(ToString::to_string),
+            differences: self.differences.sentences(),
             max: grades.iter().map(|grade| grade.max()).max().unwrap_or_default(),
             presets: Preset::ALL.into_iter().map(|preset| Alternative::of(preset, &grades)).collect(),
             not_graded: grades
@@ -235,7 +237,7 @@ impl Line {
             lost: grade.final_score().map(|_| Points(grade.max().0 - grade.earned().0)).filter(|lost| {
                 lost.0 > 0 && grade.build_error.is_none() && (grade.is_final() || !grade.has_set_score())
             }),
-            adjustment: grade.adjustment.as_ref().map(|adjustment| line(&adjustment.to_string())),
+            adjustments: grade.adjustments.iter().map(|adjustment| line(&adjustment.to_string())).collect(),
             deductions: deductions.chain(cap).collect(),
             alternatives: Preset::ALL.map(|preset| mark::or(grade.score_under(preset), "–")),
             notes: notes.join(", "),

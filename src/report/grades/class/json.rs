@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::causes::causes;
 use super::gradebook::{Gradebook, Row};
 use super::tests_of::tests_of;
-use crate::grade::internal::{Grade, Mark};
+use crate::grade::internal::{Adjustment, Change, Grade, Mark};
 use crate::lab::Preset;
 use crate::report::ReplayCommand;
 use crate::report::grades::verdicts::Verdicts;
@@ -17,13 +17,16 @@ impl Gradebook<'_> {
     /// returns the command with which instructors repeat runs of a submission.
     pub(crate) fn json(&self, replay: impl Fn(&Grade) -> ReplayCommand) -> String {
         let submissions = self.rows.iter().map(|row| submission(row, &replay(row.grade)));
-        let class = json!({
+        let mut class = json!({
             "format": 1,
             "submissions": submissions.collect::<Vec<Value>>(),
             "without_hand_in": self.absent,
             "tests": tests_of_class(&self.grades()),
             "causes": causes_of_class(&self.grades()),
         });
+        if !self.differences.is_empty() {
+            class["skeleton"] = json!(self.differences);
+        }
         format!("{class:#}\n")
     }
 }
@@ -44,7 +47,8 @@ fn submission(row: &Row<'_>, replay: &ReplayCommand) -> Value {
         "policy": grade.policy().map(|policy| policy.preset().name()),
         "deductions": charge.items.iter().map(|(offence, percent)| json!({ "for": offence, "percent": percent })).collect::<Vec<Value>>(),
         "deducted_percent": charge.total,
-        "adjustment": grade.adjustment,
+        "adjustment": as_one(grade),
+        "adjustments": *grade.adjustments,
         "score_under": Preset::ALL.iter().map(|preset| (preset.name(), grade.score_under(*preset).map(mark::number))).collect::<Value>(),
         "max": mark::number(grade.max()),
         "build_error": grade.build_error.as_deref().map(feedback::build_error),
@@ -60,6 +64,16 @@ fn submission(row: &Row<'_>, replay: &ReplayCommand) -> Value {
         "tests": grade.tests().map(|(test, mark)| tested(grade, test, mark, replay)).collect::<Vec<Value>>(),
         "causes": causes_of_class(&[grade]),
     })
+}
+
+/// Returns an adjustment with the effect of all, for the programs that know only one.
+fn as_one(grade: &Grade) -> Option<Adjustment> {
+    if grade.adjustments.len() < 2 {
+        return grade.adjustments.first().cloned();
+    }
+    let adjustment =
+        Adjustment { change: Change::Set(grade.score()), reason: grade.adjustments.to_string(), original: None };
+    Some(adjustment.for_maximum(grade.max()))
 }
 
 fn tested(grade: &Grade, test: &TestSummary, mark: &Mark, replay: &ReplayCommand) -> Value {

@@ -5,6 +5,7 @@ use quick_junit::{SerializeError, TestCase};
 use super::gradebook::Gradebook;
 use crate::grade::internal::Grade;
 use crate::report::ReplayCommand;
+use crate::report::formats::junit::skeleton;
 use crate::report::grades::junit::{cases, report, suite};
 use crate::report::plain::line;
 
@@ -19,7 +20,7 @@ impl Gradebook<'_> {
             let named = cases.map(|(test, case)| named(case, &test.path(), &line(&grade.name), &test.part));
             suite(&grade.name, grade, named)
         });
-        report("a class", suites)
+        report("a class", suites.chain(skeleton(&self.differences)))
     }
 }
 

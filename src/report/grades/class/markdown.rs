@@ -36,10 +36,12 @@ impl Gradebook<'_> {
         let (grades, overview) = (&self.grades(), self.overview().map_or_else(String::new, |overview| overview + "\n"));
         let mut page = format!("## Grades of {}\n\n{overview}\n", count(grades.len() as u64, "submission"));
         page.push_str(&table(HEAD, self.rows.iter().map(submission).collect()));
+        page.push_str(&list("The skeleton differs from MIT's", self.differences.sentences().into_iter()));
         let reason = |grade: &&Grade| Some(format!("{}: {}", grade.name, rule_name(grade.why_no_score()?)));
         let deductions = |grade: &&Grade| Some(format!("{}: {}", grade.name, arithmetic::deductions(&grade.charge())?));
         page.push_str(&list("Deductions", grades.iter().filter_map(deductions)));
-        let adjustment = |grade: &&Grade| Some(format!("{}: {}", grade.name, grade.adjustment.as_ref()?));
+        let adjustment =
+            |grade: &&Grade| (!grade.adjustments.is_empty()).then(|| format!("{}: {}", grade.name, grade.adjustments));
         page.push_str(&list("Adjustments", grades.iter().filter_map(adjustment)));
         page.push_str(&list("Not graded", grades.iter().filter_map(reason)));
         page.push_str(&list("Without a hand-in", self.absent.iter().map(|student| student.label().to_owned())));

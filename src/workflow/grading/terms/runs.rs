@@ -35,6 +35,7 @@ pub(super) fn update(
 
     let runs = &mut class.terms.runs;
     runs.services = Some(selection.services);
+    runs.parts.clone_from(&selection.parts);
     match args.seed {
         Some(SeedChoice::Given(seed)) => runs.seed = Some(seed),
         Some(SeedChoice::Random) if !runs.is_seed_random => {

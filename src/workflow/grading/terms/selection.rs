@@ -3,10 +3,11 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use super::run_options::skeleton;
 use crate::base::OrderBy as _;
 use crate::golang::Solution;
 use crate::grade::{ClassFile, LabVersion};
-use crate::lab::{Conditions, Inspection, Lab, LabTexts, Part, Services, Test, UnsafeCode, Year};
+use crate::lab::{Conditions, Inspection, Lab, LabTexts, Part, PartNames, Services, Test, UnsafeCode, Year};
 use crate::workflow::error::Failed;
 use crate::workflow::grade_options::GradeArgs;
 use crate::workflow::grading::labs::titles;
@@ -19,6 +20,7 @@ const WHEN: [&str; 3] = ["until 2023", "in 2024", "since 2025"];
 
 pub(super) struct Selection {
     pub(super) services: Services,
+    pub(super) parts: PartNames,
     /// Those of `--lab`.
     pub(super) files: Option<LabVersion>,
     /// Only with the selected tests. It has none if the command leaves them to the class.
@@ -27,7 +29,8 @@ pub(super) struct Selection {
 
 /// Returns the tests that the user selects. `of_hand_ins` are the editions of the hand-ins.
 pub(super) fn select(args: &GradeArgs, of_hand_ins: &[Services], class: &ClassFile) -> Result<Selection, Failed> {
-    if let Some(services) = args.lab.edition.map(Year::services).or(class.terms.runs.services) {
+    let of_staff = || Some(stated_skeleton(args, class)?.year()?.services());
+    if let Some(services) = args.lab.edition.map(Year::services).or(class.terms.runs.services).or_else(of_staff) {
         return Selection::of(args, services, class);
     }
     let count = |services: Services| of_hand_ins.iter().filter(|own| **own == services).count();
@@ -55,23 +58,35 @@ pub(super) fn select(args: &GradeArgs, of_hand_ins: &[Services], class: &ClassFi
     }
 }
 
+/// Returns the course's repository, if that has a table `[skeleton]`.
+fn stated_skeleton(args: &GradeArgs, class: &ClassFile) -> Option<Solution> {
+    Solution::find(skeleton(args, class).ok()??).filter(|solution| solution.skeleton.is_stated)
+}
+
 impl Selection {
     fn of(args: &GradeArgs, services: Services, class: &ClassFile) -> Result<Selection, Failed> {
-        let texts = LabTexts::read(&args.lab.labs, services.numbering()).map_err(Failed::usage)?.with(services);
+        let parts = if class.terms.runs.services.is_some() {
+            class.terms.runs.parts.clone()
+        } else {
+            let of_staff = stated_skeleton(args, class).filter(|solution| solution.surroundings() == services);
+            of_staff.map(|solution| solution.skeleton.parts).unwrap_or_default()
+        };
+        let texts = LabTexts::read(&args.lab.labs, services.numbering()).map_err(Failed::usage)?;
+        let texts = texts.with(services).with_parts(&parts);
         if !texts.is_course() {
             let lab = selected(&texts, &args.tests)?;
             let paths = args.lab.labs.iter().filter_map(|path| stored_path(path)).collect();
-            return Ok(Selection { services, files: Some(LabVersion { paths, texts }), lab });
+            return Ok(Selection { services, parts, files: Some(LabVersion { paths, texts }), lab });
         }
         let is_regrade = args.resume && args.submissions.is_empty() || args.is_only_adjustment();
         let lab = if !args.tests.is_empty() {
             selected_in_class(&texts, &args.tests, class)?
         } else if class.terms.tests.is_empty() && !is_regrade {
-            selected(&texts, &PARTS.map(|part| services.numbering().part_name(part)))?
+            selected(&texts, &PARTS.map(|part| parts.of(&services.numbering().part_name(part))))?
         } else {
             Lab { parts: vec![] }
         };
-        Ok(Selection { services, files: None, lab })
+        Ok(Selection { services, parts, files: None, lab })
     }
 
     pub(super) fn names(&self) -> Vec<String> {

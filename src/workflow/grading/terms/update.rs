@@ -43,9 +43,14 @@ pub(in crate::workflow::grading) fn update(
     let request = Request::of_terms(args, &selection, class, scope)?;
     let known = class.terms.tests.clone();
     let new_test = selection.lab.tests().find(|test| !known.contains_key(&test.info.name));
+    // If new hand-ins replaced all grades, another lab would inherit the column in Canvas and the adjustments.
+    let is_about_grades = match scope {
+        Scope::Students => !args.keep_decisions,
+        Scope::Class => !resumed.is_empty(),
+        Scope::NewClass | Scope::Regrade => false,
+    };
     if let Some(test) = new_test
-        && scope == Scope::Students
-        && !args.keep_decisions
+        && is_about_grades
         && !request.has_known_texts
     {
         return Err(Failed::usage(format!(

@@ -64,7 +64,7 @@ impl Story {
             is_in_go: true,
             calls: Calls::default(),
             operations: Operations::new(1, false, Arc::new(Submission::raft(|_| unreachable!("no server runs")))),
-            paths: Paths::new(0),
+            paths: Paths::new(0, Default::default()),
             interfaces: Interfaces::default(),
             states: States::new(1),
             final_state: FinalState { gids: vec![0, 1, 2, 3], ..FinalState::default() },

@@ -1,0 +1,64 @@
+//! How a repository in Go differs from MIT's skeleton. `go test` can then give another verdict than raftlab.
+
+use serde::{Deserialize, Serialize};
+
+/// Maximum number of tests, and of the tester's functions, that a sentence names. JSON has all.
+const NAMED_TESTS: usize = 12;
+const NAMED_FUNCTIONS: usize = 3;
+
+/// The differences that concern the tests of a campaign or a class.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Differences {
+    /// The tests in the files that raftlab does not have.
+    pub(crate) tests_not_run: Vec<String>,
+    /// Those with other steps than MIT's.
+    pub(crate) changed_tests: Vec<String>,
+    /// MIT's tests that the files lack.
+    pub(crate) missing_tests: Vec<String>,
+    /// Functions and constants, such as `ClientEnd.Call in labrpc/labrpc.go`.
+    pub(crate) changed_tester: Vec<String>,
+    /// A sentence for each limit of the tester that raftlab does not follow.
+    pub(crate) limits: Vec<String>,
+    pub(crate) refused: Vec<Refusal>,
+}
+
+/// A lab that raftlab cannot run, because the skeleton breaks one of its assumptions.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct Refusal {
+    pub(crate) lab: String,
+    pub(crate) reason: String,
+}
+
+impl std::fmt::Display for Refusal {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "raftlab cannot test the {}: {}", self.lab, self.reason)
+    }
+}
+
+impl Differences {
+    pub(crate) fn is_empty(&self) -> bool {
+        *self == Differences::default()
+    }
+
+    /// Describes them in plain text, the most important first.
+    pub(crate) fn sentences(&self) -> Vec<String> {
+        let lists = [
+            ("raftlab does not know these tests, so run them with `go test`", &self.tests_not_run, NAMED_TESTS),
+            ("These tests differ from MIT's, which raftlab runs instead", &self.changed_tests, NAMED_TESTS),
+            ("The test files lack these tests of MIT, which raftlab runs anyway", &self.missing_tests, NAMED_TESTS),
+            (
+                "`go test` may give another verdict, because your tester differs from MIT's",
+                &self.changed_tester,
+                NAMED_FUNCTIONS,
+            ),
+        ];
+        let mut sentences: Vec<String> = self.refused.iter().map(|refusal| format!("{refusal}.")).collect();
+        for (text, names, most) in lists.into_iter().filter(|(_, names, _)| !names.is_empty()) {
+            let more = if names.len() > most { format!(", and {} more", names.len() - most) } else { String::new() };
+            sentences.push(format!("{text}: {}{more}.", names[..most.min(names.len())].join(", ")));
+        }
+        sentences.extend(self.limits.iter().cloned());
+        sentences
+    }
+}
