@@ -30,16 +30,14 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
         .ok_or_else(|| Failed::usage("there is no Go solution here"))?;
     let print = |text: &str| output::print(text.as_bytes());
     print(&format!("solution   {}\nedition    {}\n", solution.place().display(), solution.origin()))?;
-    if let Some(error) = &solution.skeleton.error {
-        return Err(Failed::usage(error));
-    }
+    let differences = differences(&solution)?;
     let cache = cache::folder();
     let _lease = Lease::take(&solution.build_folder(&cache))?;
     let go = choose(solution.root(), args.go_version.as_deref())?;
     print(&format!("toolchain  {} in {}\ncache      {}\n", go.version, go.root.display(), cache.display()))?;
     let loader = Loader::with(&solution, go, &cache, 1);
     print(&parts(&solution))?;
-    print(&differences(&solution)?)?;
+    print(&differences)?;
     let mut targets = solution.started();
     targets.retain(|target| solution.is_started || !target.has_raft());
     let mut undefined = BTreeSet::new();

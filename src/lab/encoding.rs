@@ -20,7 +20,7 @@ pub(crate) fn utf8(bytes: &[u8]) -> Cow<'_, [u8]> {
 }
 
 /// Decodes a file. A CR that ends a line alone becomes LF, because TOML only allows it before one.
-pub(super) fn decoded(bytes: &[u8]) -> Result<String, FromUtf8Error> {
+pub(crate) fn decoded(bytes: &[u8]) -> Result<String, FromUtf8Error> {
     let text = String::from_utf8(utf8(bytes).into_owned())?;
     Ok(text.split("\r\n").map(|lines| lines.replace('\r', "\n")).collect::<Vec<_>>().join("\r\n"))
 }

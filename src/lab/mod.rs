@@ -54,6 +54,8 @@ mod year;
 pub(crate) use differences::{Differences, Refusal};
 pub use edition::Edition;
 pub(crate) use edition::Services;
+#[cfg(all(unix, feature = "grade"))]
+pub(crate) use encoding::decoded;
 pub(crate) use encoding::{read_text, utf8};
 pub use file::LabError;
 pub(crate) use file::Source;

@@ -139,7 +139,9 @@ fn wrong_settings_say_how_to_correct_them() {
         ("part = 1", "unknown field `part`"),
     ] {
         let solution = Solution::of_2026().with_settings(&format!("[skeleton]\n{settings}\n"));
-        solution.line("check 3A").says(2, &["raftlab.toml", error]);
+        for command in ["check 3A", "list", "doctor"] {
+            solution.line(command).says(2, &["raftlab.toml", error]);
+        }
     }
 }
 

@@ -113,7 +113,8 @@ pub(crate) fn on_skeleton(mut files: Files, skeleton: &Files) -> Files {
 
 /// Gives a hand-in the teacher's `[skeleton]` and glue instead of its own. Returns the paths of the files that this adds.
 pub(crate) fn impose(files: &mut Files, settings: &Skeleton) -> Vec<PathBuf> {
-    let table = |bytes: &[u8]| String::from_utf8_lossy(&lab::utf8(bytes)).parse::<toml::Table>().ok();
+    // This must accept every file that the build accepts.
+    let table = |bytes: &[u8]| lab::decoded(bytes).ok()?.parse::<toml::Table>().ok();
     for (_, bytes) in files.iter_mut().filter(|(path, _)| path.ends_with(SETTINGS)) {
         // The build reports a file that is no TOML.
         if let Some(mut own) = table(bytes)
@@ -161,5 +162,14 @@ mod tests {
         let paths: Vec<_> = whole.keys().map(|path| path.to_string_lossy().replace('\\', "/")).collect();
         assert_eq!(paths, ["go.mod", "raft1/debug.go", "raft1/raft.go", "raft1/server.go", "raft1/times.json"]);
         assert_eq!(whole[Path::new("raft1/raft.go")], own[0].1.as_bytes());
+    }
+
+    #[test]
+    fn settings_of_a_hand_in_lose_their_skeleton_with_any_line_ends() {
+        for end in ["\n", "\r\n", "\r"] {
+            let mut own = files(&[(SETTINGS, &["format = 1", "[skeleton]", "edition = 2018"].join(end))]);
+            impose(&mut own, &Skeleton::default());
+            assert_eq!(own[Path::new(SETTINGS)], b"format = 1\n", "{end:?}");
+        }
     }
 }

@@ -524,6 +524,9 @@ fn numbering(args: &LabArgs, solution: Option<&Solution>) -> Edition {
 /// Loads the labs that the user selects. A solution decides the numbering, and which tests the course has. Without one,
 /// Raft has these `services` around it.
 pub(crate) fn lab_of(args: &LabArgs, solution: Option<&Solution>, services: Services) -> Result<Lab, Failed> {
+    if let Some(error) = solution.and_then(|solution| solution.skeleton.error.as_ref()) {
+        return Err(Failed::usage(error));
+    }
     let texts = LabTexts::read(&args.labs, numbering(args, solution)).map_err(Failed::usage)?;
     let mut texts = texts.with(solution.map_or(services, Solution::surroundings));
     if let Some(solution) = solution.filter(|solution| solution.numbering() == numbering(args, Some(solution))) {
@@ -612,9 +615,6 @@ fn in_go(solution: Solution) -> Result<Subject, Failed> {
 
 #[cfg(feature = "go")]
 fn in_go(solution: Solution) -> Result<Subject, Failed> {
-    if let Some(error) = &solution.skeleton.error {
-        return Err(Failed::usage(error));
-    }
     let programs = Programs::new(&solution);
     let subject = Subject::new(String::new(), programs.clone().into());
     Ok(Subject { solution: Some(solution), programs: Some(programs), ..subject })
