@@ -16,7 +16,7 @@ const SKIPPED: [&str; 5] = ["target", "node_modules", "vendor", "raftlab-runs", 
 /// What a folder offers to test.
 pub(crate) enum Found {
     /// The solution that the user means.
-    One(Solution),
+    One(Box<Solution>),
     /// Solutions among which the user has to choose.
     Choice(Vec<Solution>),
     /// Folders with Go code, none of which is a solution.
@@ -30,7 +30,7 @@ impl Solution {
     /// only one in a folder inside.
     pub fn find(folder: &Path) -> Option<Solution> {
         match search(folder) {
-            Found::One(solution) => Some(solution),
+            Found::One(solution) => Some(*solution),
             // One copy of the labs with the packages of two editions. The newer one comes first.
             Found::Choice(all) if all.iter().all(|one| one.root == all[0].root) => all.into_iter().next(),
             _ => None,
@@ -43,7 +43,7 @@ pub(crate) fn search(folder: &Path) -> Found {
     // On Windows, the standard function returns paths with `\\?\`, which Go does not find in an overlay.
     let Ok(folder) = dunce::canonicalize(folder) else { return Found::Nothing };
     let around = || folder.ancestors().take(ABOVE);
-    let own = Solution::of_package(&folder).map(Found::One);
+    let own = Solution::of_package(&folder).map(Box::new).map(Found::One);
     let in_root = |root: &Path| choose(Solution::all_in(root));
     if let Some(found) = own.or_else(|| in_root(&folder)).or_else(|| in_root(&folder.join("src"))) {
         return found;
@@ -64,7 +64,7 @@ pub(crate) fn search(folder: &Path) -> Found {
 }
 
 fn choose(mut solutions: Vec<Solution>) -> Option<Found> {
-    if solutions.len() > 1 { Some(Found::Choice(solutions)) } else { solutions.pop().map(Found::One) }
+    if solutions.len() > 1 { Some(Found::Choice(solutions)) } else { solutions.pop().map(Box::new).map(Found::One) }
 }
 
 /// Returns the solutions and the folders with Go code, the nearest first.

@@ -26,7 +26,7 @@ pub(crate) fn solution(args: &SubjectArgs) -> Result<Option<Solution>, Failed> {
         Found::One(solution) if args.reference_raft => {
             return solution.on_reference_raft().map(Some).map_err(Failed::usage);
         }
-        Found::One(solution) => return Ok(Some(solution)),
+        Found::One(solution) => return Ok(Some(*solution)),
         Found::Nothing if args.go.is_none() => return Ok(None),
         Found::Nothing => return Err(Failed::usage(missing)),
         Found::Choice(solutions) => {
