@@ -103,13 +103,11 @@ fn different_gradings_are_not_mixed() {
     let how = "alice --test 2A/initial-election";
     school.graded(&format!("{how} -n 2")).says(3, &["no sources"]);
     school.graded(&format!("{how} -n 2")).says(2, &["already contains grades", "continue with --resume"]);
-    for (other, difference) in [
-        ("-n 3", "is run 3 times here"),
-        ("-n 2 --seed 7", "the seed"),
-        ("-n 2 --test 2A/re-election", "they have other tests"),
-    ] {
+    for (other, difference) in [("-n 3", "is run 3 times here"), ("-n 2 --seed 7", "the seed")] {
         school.graded(&format!("{how} {other} --resume")).says(2, &["raftlab-grades/alice", difference]);
     }
+    let other_test = school.graded(&format!("{how} -n 2 --test 2A/re-election --resume"));
+    other_test.says(2, &["it has no runs of 2A/re-election", "another --out"]);
     school.graded(&format!("{how} -n 2 --resume")).says(3, &["no sources"]);
 }
 

@@ -343,7 +343,7 @@ fn adapter_may_show_each_write_of_an_election() {
                 env.show(State::new(2, 1, Role::Candidate, 0));
             }
         });
-        assert_eq!(run.also.first().map(|warning| &*warning.rule), rule);
+        assert_finds(&run, rule);
     }
 }
 
