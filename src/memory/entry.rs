@@ -316,6 +316,13 @@ impl Entry {
         self.reported().evidence.has_example
     }
 
+    /// Returns whether a changed program has run without it since it was last seen.
+    pub(super) fn has_stayed_away(&self, code: &Code) -> bool {
+        let has_passes = self.sightings.iter().any(|sighting| sighting.passes(code) > 0);
+        let may_have_been_seen = self.sightings.iter().any(|sighting| sighting.evidence.is_ambiguous);
+        (has_passes || self.has_passed_again()) && !may_have_been_seen
+    }
+
     /// Returns whether a finding without a diagnosis can be this problem, wherever its code is now.
     pub(crate) fn can_be(&self, found: &Finding) -> bool {
         self.sightings.iter().any(|sighting| self.can_be_in(sighting, found))

@@ -140,9 +140,8 @@ impl Tracker {
 
     /// Returns those among them that fail a run, unless a changed program has run without them since.
     pub(crate) fn known_errors(&self, is_strict: bool) -> impl Iterator<Item = &Entry> {
-        let is_missed = |sighting: &Sighting| sighting.passes(&self.code) > 0 && !sighting.is_ambiguous(&self.code);
         let errors = self.open().map(|(_, entry)| entry).filter(move |entry| entry.is_error || is_strict);
-        errors.filter(move |entry| !entry.sightings.iter().any(is_missed))
+        errors.filter(|entry| entry.is_in(&self.code) || !entry.has_stayed_away(&self.code))
     }
 
     /// Returns whether a problem is an error, and is certainly none of the known ones.
