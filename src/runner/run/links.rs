@@ -77,9 +77,10 @@ fn share_data(cause: &Finding, effect: &Finding) -> bool {
 /// A service relies on what Raft delivers. After a wrong message, its results and its panics prove nothing about its own code.
 fn misleads_service(cause: &Finding, effect: &Finding) -> bool {
     let is_of_call = [Check::Answer, Check::Count].iter().any(|check| effect.rule == check.name());
-    // A stored finding comes without its sources. So a folder that a course has renamed can be that of Raft, and gives no link.
+    // A stored finding comes without its sources, so only the usual name tells the folder of Raft. A service can have any.
     let place = effect.place.as_deref().unwrap_or_default();
-    let is_in_service = place.contains(".go:") && ["kv", "shard"].iter().any(|folder| place.starts_with(folder));
+    let folder = place.split('/').next().unwrap_or_default().trim_end_matches(|letter: char| letter.is_ascii_digit());
+    let is_in_service = place.contains(".go:") && folder != "raft";
     let has_panicked =
         effect.is_panic() && is_in_service && effect.servers.iter().any(|own| cause.servers.contains(own));
     cause.is_about(Applying) && (effect.is_about(Service) || is_of_call || has_panicked)
