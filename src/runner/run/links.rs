@@ -157,6 +157,23 @@ mod tests {
     }
 
     #[test]
+    fn wrong_delivery_explains_a_panic_in_any_folder_but_that_of_raft() {
+        let delivery = Finding { servers: vec![S0.server], ..Finding::new("apply order", vec![]) };
+        let explains_panic_at = |place: &str| {
+            let (who, place) = (S0.to_string(), place.to_owned());
+            let panicked = Fact::Panicked { who, restarted: false, place: place.clone(), message: String::new() };
+            let panic = Finding::new("panic", vec![panicked]);
+            are_linked(&delivery, Finding { servers: vec![S0.server], place: Some(place), ..panic })
+        };
+        for place in ["kvraft1/rsm/rsm.go:9", "shardkv/server.go:9", "replica/replica.go:9", "raftkv/server.go:9"] {
+            assert!(explains_panic_at(place), "{place}");
+        }
+        for place in ["raft/raft.go:9", "raft1/raft.go:9"] {
+            assert!(!explains_panic_at(place), "{place}");
+        }
+    }
+
+    #[test]
     fn wrong_result_only_explains_others_of_its_key() {
         let twice = Finding::new("exactly once", vec![Fact::TookEffectTwice { key: "a".to_owned() }]);
         let stale = |key: &str| Finding::new("stale read", vec![Fact::StaleRead { key: key.to_owned() }]);
