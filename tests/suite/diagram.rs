@@ -232,6 +232,7 @@ mod command {
     }
 
     #[test]
+    #[ignore = "needs a browser"]
     fn is_linked_in_reports() {
         let bench = Bench::impostor("votes-twice");
         bench.run(&["test", TEST, "-n", "2", "--out", "out", "--html", "last night.html"]).says(1, &[]);

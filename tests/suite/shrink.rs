@@ -142,6 +142,7 @@ fn omitted_faults_do_not_happen() {
 }
 
 #[test]
+#[ignore = "needs a browser"]
 fn trace_and_diagram_show_the_point_of_no_return() {
     let (name, test, seed, _) = RUNS[1];
     let bench = Bench::impostor(name);
