@@ -290,7 +290,8 @@ fn hand_in_cannot_pose_as_a_library() {
 fn failing_reference_stops_the_grading() {
     let school = School::for_go();
     school.hand_in_go("jane", None);
-    let ended = school.shell(&format!("$PROGRAM grade jane {HOW} --build-time 100ms --cache \"$CACHE\""));
-    ended.says(3, &["raftlab's own reference in Go fails here"]);
+    // The reference needs twice this memory. A fast machine would meet even the lowest limit on time.
+    let ended = school.shell(&format!("$PROGRAM grade jane {HOW} --memory 64MiB --cache \"$CACHE\""));
+    ended.says(3, &["raftlab's own reference in Go fails here", "more memory than the limit of 64 MiB"]);
     assert!(!school.bench.path("raftlab-grades/jane").exists());
 }
