@@ -8,6 +8,7 @@ use std::fmt::Write as _;
 
 use serde::{Deserialize, Serialize};
 
+use crate::sources::folder_of;
 use crate::trace::Digest;
 
 /// Number of hexadecimal digits in the hash of a token, and of tokens in a piece.
@@ -70,10 +71,6 @@ impl Tokens {
 }
 
 /// A command only reads the packages that its tests need.
-fn folder_of(file: &str) -> &str {
-    file.rsplit_once('/').map_or("", |(folder, _)| folder)
-}
-
 fn pieces(name: &str, hashes: &str) -> Vec<u32> {
     let margin = " ".repeat(DIGITS * (PIECE - 1));
     let padded = format!("{margin}{hashes}{margin}");

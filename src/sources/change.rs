@@ -39,12 +39,32 @@ fn version_of(listing: &Listing) -> Version<'_> {
     version
 }
 
-fn folder_of(file: &str) -> &str {
+pub(crate) fn folder_of(file: &str) -> &str {
     file.rsplit_once('/').map_or("", |(folder, _)| folder)
 }
 
 fn text_of(lines: &[Line<'_>]) -> String {
-    lines.iter().map(|line| String::from_iter(without_comment(line.text).split_whitespace()) + "\n").collect()
+    lines.iter().map(|line| code_of(line.text) + "\n").collect()
+}
+
+/// Returns a line without its comment, and without white space outside of strings.
+fn code_of(line: &str) -> String {
+    let (mut code, mut is_in_string) = (String::new(), false);
+    let mut characters = line.trim().chars().peekable();
+    while let Some(character) = characters.next() {
+        if !is_in_string && character == '/' && characters.peek() == Some(&'/') {
+            break;
+        }
+        if is_in_string || !character.is_whitespace() {
+            code.push(character);
+        }
+        match character {
+            '"' => is_in_string = !is_in_string,
+            '\\' => code.extend(characters.next()),
+            _ => {}
+        }
+    }
+    code
 }
 
 impl CodeChange {
@@ -175,6 +195,11 @@ mod tests {
     fn comments_layout_and_other_files_are_no_changes() {
         let change = change("src/b.rs", &OLD.replace("save();", "// Why.\n\n\tsave( ); // How.").replace('\n', "\r\n"));
         assert!(change.declarations.is_empty() && !change.touches_folder_of("src/b.rs"), "{change:?}");
+    }
+
+    #[test]
+    fn strings_keep_their_spaces_and_slashes() {
+        assert_eq!(code_of(r#"  f( "a \" // b" ) // "c""#), r#"f("a \" // b")"#);
     }
 
     #[test]
