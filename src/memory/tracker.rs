@@ -44,9 +44,10 @@ pub(crate) enum Change {
     StepRemains {
         line: u32,
     },
-    /// Its symptom is gone, but no run has executed its code, which begins at this line.
+    /// Its symptom is gone, but only so many runs have executed its code, which begins at this line.
     NotExecuted {
         line: u32,
+        runs: u64,
     },
     /// Its symptom is gone, but the report of another symptom begins at its line.
     LineReported {

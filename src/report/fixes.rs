@@ -30,7 +30,12 @@ fn reason(change: Change, test: &str) -> String {
         Change::Unchecked => "its rule has judged none of these runs",
         Change::Hidden => "runs still fail in this way, perhaps for another reason",
         Change::StepRemains { line } => &format!("no run fails for it now, but line {line} still makes the mistake"),
-        Change::NotExecuted { line } => &format!("these tests no longer reach line {line}, so it may still be wrong"),
+        Change::NotExecuted { line, runs: 0 } => {
+            &format!("these tests no longer reach line {line}, so it may still be wrong")
+        }
+        Change::NotExecuted { line, .. } => {
+            &format!("these tests now rarely reach line {line}, so it may still be wrong")
+        }
         Change::LineReported { line } => &format!("not seen in this form, but another report begins at line {line}"),
         Change::Unchanged => "not in these runs, but the code is the same",
         Change::StillThere | Change::Back | Change::New => return String::new(),
@@ -157,7 +162,10 @@ pub(super) fn changes_since_last_check(changes: &[&Changed], terms: &Terms) -> V
         }),
         line("Not checked, because its runs ended too early:", |change| change == Change::NotReached),
         line("Not checked, because these tests no longer reach its line:", |change| {
-            matches!(change, Change::NotExecuted { .. })
+            matches!(change, Change::NotExecuted { runs: 0, .. })
+        }),
+        line("Not checked, because these tests now rarely reach its line:", |change| {
+            matches!(change, Change::NotExecuted { runs: 1.., .. })
         }),
         line("Still open, because another report begins at its line:", |change| {
             matches!(change, Change::LineReported { .. })

@@ -1,6 +1,7 @@
 //! Draws sequences of commands and edits on a solution with two or three mistakes. After each command, these must hold:
 //!
 //! - A problem is only called fixed if the solution lacks its mistake, and only still there if it has it.
+//! - That also holds for a mistake that no run reaches any more, because another mistake is repaired.
 //! - No open problem is lost. A fixed one is open again once a program that has had it returns.
 //! - Once all mistakes are repaired, `check --confirm` calls them fixed.
 //! - An open problem is never called new, even if its code is renamed, moved or extracted, or a test is edited.
@@ -18,8 +19,8 @@ use serde_json::Value;
 
 use super::{Solution, common, process, reference};
 
-/// 203 kills a check, renames the solution, and goes on in another folder.
-const SEEDS: &str = "203..204";
+/// 203 kills a check, renames the solution, and goes on in another folder. 204 has the dependent mistake.
+const SEEDS: &str = "203..205";
 const COMMANDS: usize = 5;
 const TESTS: [&str; 2] = ["3A/initial-election", "3C/persist3"];
 
@@ -30,7 +31,10 @@ struct Mistake {
     rules: &'static [&'static str],
 }
 
-const MISTAKES: [Mistake; 4] = [
+/// The place of the mistake that runs only reach while the program has a certain other mistake. Even seeds have it.
+const DEPENDENT: usize = 4;
+
+const MISTAKES: [Mistake; 5] = [
     Mistake {
         file: "raft.go",
         right: "(int, bool) {\n\trf.mu.Lock()\n\tdefer rf.mu.Unlock()\n",
@@ -57,6 +61,12 @@ const MISTAKES: [Mistake; 4] = [
         right: "\trf.persist()\n\targs :=",
         wrong: "\targs :=",
         rules: &["durable before visible"],
+    },
+    Mistake {
+        file: "replication.go",
+        right: "time.Sleep(heartbeatInterval)",
+        wrong: "if hurries {\ntime.Sleep(40 * time.Millisecond)\n} else {\ntime.Sleep(heartbeatInterval)\n}",
+        rules: &["heartbeat rate"],
     },
 ];
 
@@ -120,6 +130,8 @@ struct Sequence<'a> {
     folder: &'static str,
     /// All programs so far, the current one last.
     programs: Vec<Program>,
+    /// Runs only reach the dependent mistake while the program has this one.
+    enabling_mistake: Option<usize>,
     has_comment: bool,
     layout: Layout,
     /// Draws the layouts, and the edits of a test.
@@ -139,13 +151,16 @@ impl<'a> Sequence<'a> {
         let mut program = Program::new();
         let mistakes = 2 + random.below(2) as usize;
         while program.len() < mistakes {
-            program.insert(random.below(MISTAKES.len() as u64) as usize);
+            program.insert(random.below(DEPENDENT as u64) as usize);
         }
+        let enabling_mistake = program.first().copied().filter(|_| seed.is_multiple_of(2));
+        program.extend(enabling_mistake.map(|_| DEPENDENT));
         Sequence {
             solution,
             random,
             folder: "one",
             programs: vec![program],
+            enabling_mistake,
             has_comment: false,
             layout: Layout::Original,
             refactoring: Random::new(!seed),
@@ -174,6 +189,9 @@ impl<'a> Sequence<'a> {
             }
             self.edit();
         }
+        if let Some(enabling) = self.enabling_mistake {
+            self.hide_dependent_mistake(enabling);
+        }
         let has_own_test = self.refactoring.below(2) == 0;
         if has_own_test {
             self.weaken_own_test();
@@ -189,6 +207,16 @@ impl<'a> Sequence<'a> {
             self.run(&[format!("check --confirm {}", self.solution.0.path("mine.toml").display())]);
         }
         assert!(self.open.is_empty(), "{:?} are repaired, but stay open\n{}", self.open, self.log);
+    }
+
+    /// Lets a check report both mistakes, and then only repairs the `enabling` one.
+    fn hide_dependent_mistake(&mut self, enabling: usize) {
+        for (program, option) in [(vec![enabling, DEPENDENT], "--no-fail-fast -n 8"), (vec![DEPENDENT], "--confirm")] {
+            self.programs.push(Program::from_iter(program));
+            self.write_program();
+            self.run(&[format!("check {option} {}", TESTS.join(" "))]);
+            assert!(self.open.contains(&DEPENDENT), "the dependent mistake is not open\n{}", self.log);
+        }
     }
 
     fn draw_layout(&mut self) {
@@ -269,6 +297,9 @@ impl<'a> Sequence<'a> {
             .0
             .shell(&format!("cd {}/src/raft && rm -f *replication.go *election.go", self.folder))
             .says(0, &[]);
+        let hurries = self.enabling_mistake.is_some_and(|enabling| self.program().contains(&enabling));
+        let flag = format!("package raft\n\nvar hurries = {hurries}\n");
+        self.solution.0.write(&format!("{}/src/raft/flag.go", self.folder), &flag);
         for file in ["raft.go", "replication.go", "election.go"] {
             let mut text = std::fs::read_to_string(reference().join("src/raft").join(file)).expect("it is text");
             for mistake in self.program().into_iter().map(|place| &MISTAKES[place]).filter(|one| one.file == file) {

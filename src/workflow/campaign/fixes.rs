@@ -39,8 +39,8 @@ pub(super) fn verify_fix(plan: &Plan, tracker: &mut Tracker, place: usize, repor
     let Some(first) = entry.name.diagnosis.locations.first() else { return };
     if let Some(again) = reported.first_locations().find(|other| is_same_statement(other, first)) {
         tracker.object(place, Change::LineReported { line: again.line });
-    } else if let Some(line) = line_that_has_not_run(plan, tracker, place, &listing) {
-        tracker.object(place, Change::NotExecuted { line });
+    } else if let Some(objection) = objection_of_unexecuted_line(plan, tracker, place, &listing) {
+        tracker.object(place, objection);
     }
 }
 
@@ -48,10 +48,10 @@ fn is_same_statement(one: &Location, other: &Location) -> bool {
     (&one.file, &one.function, one.text.trim()) == (&other.file, &other.function, other.text.trim())
 }
 
-/// Returns the reported line of a problem, if none of the runs without the problem has executed that line.
+/// Returns an objection if too few of the runs without the problem have executed its reported line.
 ///
 /// If its function has been edited, any code of that function counts, because the fix may be to skip the line.
-fn line_that_has_not_run(plan: &Plan, tracker: &Tracker, place: usize, listing: &Listing) -> Option<u32> {
+fn objection_of_unexecuted_line(plan: &Plan, tracker: &Tracker, place: usize, listing: &Listing) -> Option<Change> {
     let entry = tracker.entry(place);
     let first = entry.name.diagnosis.locations.first()?;
     let is_in_function = |line: &Line<'_>| line.file == first.file && line.function == first.function;
@@ -67,14 +67,26 @@ fn line_that_has_not_run(plan: &Plan, tracker: &Tracker, place: usize, listing: 
     let line = statement.first().or(function.first())?.number;
 
     let reported = (entry.reported().test.clone(), vec![entry.reported_seed()]);
+    let (mut runs, needed) = (0, needed_executions(tracker, place));
     for (test, seeds) in [reported].into_iter().chain(tracker.passed_runs(place).clone()) {
         let test = &plan.selection.tests[plan.selection.place_of(&test)?].test;
         for execution in executions(plan, test, &seeds, &lines, &AtomicBool::new(false)) {
             let has_run = |lines: &[Line<'_>]| execution.has_run(&first.file, lines.iter().map(|line| line.number));
-            if has_run(&statement).or_else(|| has_run(&function))? {
+            runs += u64::from(has_run(&statement).or_else(|| has_run(&function))?);
+            if runs >= needed {
                 return None;
             }
         }
     }
-    Some(line)
+    Some(Change::NotExecuted { line, runs })
+}
+
+/// The number of passes that confirm a fix follows from the earlier failure rate, so it assumes that runs reach the line as
+/// often as before. Every failed run has executed the line. For example, if half of the runs failed, then about 10 of 20
+/// passed runs should execute it. Half of that is enough, to allow for chance.
+fn needed_executions(tracker: &Tracker, place: usize) -> u64 {
+    let sighting = tracker.entry(place).reported();
+    let passed = tracker.passed_runs(place).get(&sighting.test).map_or(0, Vec::len) as u64;
+    let expected = passed.saturating_mul(sighting.rate.failed) / sighting.rate.played.max(1);
+    (expected.min(passed) / 2).max(1)
 }
