@@ -104,7 +104,9 @@ fn need_of(test: &TestOutcomes<'_>, all: &[TestOutcomes<'_>]) -> Option<Need> {
         // If the old code has failed several tests of a part and passed none, luck is no explanation.
         let part = Vec::from_iter(all.iter().filter(|other| other.test.part == test.test.part));
         let is_hopeless = new.is_all() && part.len() as u64 >= ALWAYS && !part.iter().any(|other| other.has_worked());
-        return (can_be_bad_luck && !is_hopeless && !test.test.is_x_test()).then_some(Need::Repetition);
+        // Most tests that fail alike on both sides are unfinished, and their runs are the most expensive ones.
+        let fails_alike = new.is_all() && test.pairs().all(|(old, new)| new.problems.is_subset(&old.problems));
+        return (can_be_bad_luck && !is_hopeless && !fails_alike && !test.test.is_x_test()).then_some(Need::Repetition);
     }
     if new.is_most() && !old.is_most() && new.runs < URGENT_RUNS {
         return Some(Need::SeemsBroken);

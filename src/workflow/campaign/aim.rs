@@ -65,7 +65,7 @@ impl Aim {
         // In Rust, a copy of the crate plays each run again to measure it.
         let plays: Work = if plan.subject.is_in_go() { 1 } else { 2 };
         let spent = self.accounts.iter().map(|account| account.work).fold(0, Work::saturating_add);
-        let mut left = (budget / plays).saturating_sub(spent).min(ROUND_WORK);
+        let mut left = ((budget - first_runs_charge(plan, budget)) / plays).saturating_sub(spent).min(ROUND_WORK);
         let mut round = vec![0; self.accounts.len()];
         while left > 0 {
             candidates.retain(|one| one.account.runs < MOST_RUNS && one.work_with_next_run() <= budget / RESERVE);
@@ -79,6 +79,16 @@ impl Aim {
         }
         round.iter().any(|runs| *runs > 0).then_some(round)
     }
+}
+
+/// Returns how much of the `budget` is charged for the first runs. In Go, those of a whole Raft or of a service already take
+/// about a minute, and a gate should end within two. At least half of the budget always remains.
+fn first_runs_charge(plan: &Plan, budget: Work) -> Work {
+    if !plan.subject.is_in_go() {
+        return 0;
+    }
+    let works = plan.selection.tests.iter().map(|planned| usual_work(&planned.test) * planned.iterations.unwrap_or(0));
+    works.sum::<Work>().saturating_sub(budget / 2).min(budget / 2)
 }
 
 struct Candidate {

@@ -8,6 +8,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use super::against::OldCode;
+use super::executions::Uncounted;
 use super::old_program::End;
 use super::plan::Plan;
 use super::round::{ROUND_WORK, Round, display, showing};
@@ -49,11 +50,17 @@ pub(super) struct Doubts {
     accounts: Vec<Account>,
     /// The possible regressions that the user has heard of.
     announced: BTreeSet<String>,
+    /// The runs of the new code whose executed lines are not counted yet.
+    pub(super) uncounted: Uncounted,
 }
 
 impl Doubts {
     pub(super) fn new(plan: &Plan) -> Doubts {
-        Doubts { accounts: vec![Account::default(); plan.selection.tests.len()], announced: BTreeSet::new() }
+        Doubts {
+            accounts: vec![Account::default(); plan.selection.tests.len()],
+            announced: BTreeSet::new(),
+            uncounted: Uncounted::default(),
+        }
     }
 
     fn spent(&self) -> Work {
@@ -100,7 +107,12 @@ impl Doubts {
             for side in if doubt.need == Need::Search { 0..1 } else { 0..2 } {
                 let last = test.iterations.unwrap_or_default() + account.last_runs[side];
                 let round = Round { plan, test, iterations: last + 1..=last + size, interrupted };
-                let listener = &mut showing(&mut human, |result: &RunResult| sides[side].add_further_run(result));
+                let listener = &mut showing(&mut human, |result: &RunResult| {
+                    sides[side].add_further_run(result);
+                    if side == 1 {
+                        self.uncounted.add(result);
+                    }
+                });
                 end = if side == 0 { old.play(&round, listener)? } else { round.play_new_code(listener)? };
                 let End::Complete(work) = end else { break };
                 account.last_runs[side] += size;

@@ -1,13 +1,27 @@
 //! Finds out which lines some runs have executed, in either language.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::locate::probed_crate;
 use super::plan::Plan;
 use crate::base::{Seed, SourcePlace};
 use crate::lab::Test;
+use crate::runner::internal::RunResult;
 use crate::sources::Execution;
+use crate::trace::Digest;
+
+/// The runs whose lines are not counted yet, by the path of their test.
+#[derive(Default)]
+pub(super) struct Uncounted(pub(super) BTreeMap<String, Vec<Option<Seed>>>);
+
+impl Uncounted {
+    pub(super) fn add(&mut self, result: &RunResult) {
+        // A run without a digest has never ended, so it cannot be measured.
+        let seed = (result.run.digest != Digest::EMPTY).then_some(result.seed);
+        self.0.entry(result.test.path()).or_default().push(seed);
+    }
+}
 
 /// Returns one execution for each seed.
 ///

@@ -1,16 +1,15 @@
 //! What a gate does after both versions have had their first runs: it settles their differences, and tests the changed code.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use super::against::OldCode;
 use super::aim::Aim;
 use super::doubts::Doubts;
-use super::executions::executions;
+use super::executions::{Uncounted, executions};
 use super::locate::diagnose;
 use super::plan::Plan;
-use crate::base::Seed;
 use crate::gate::{Detailed, Examples, Judgements, Kind, Reach, Thresholds, judge_changes};
 use crate::runner::internal::{Locations, RunResult, Work};
 use crate::trace::Digest;
@@ -26,18 +25,6 @@ pub(super) struct Search {
     aim: Aim,
     /// The judgements after the most recent runs.
     judgements: Judgements,
-}
-
-/// The runs of the campaign whose lines are not counted yet, by the path of their test.
-#[derive(Default)]
-pub(super) struct Uncounted(BTreeMap<String, Vec<Option<Seed>>>);
-
-impl Uncounted {
-    pub(super) fn add(&mut self, result: &RunResult) {
-        // A run without a digest has never ended, so it cannot be measured.
-        let seed = (result.run.digest != Digest::EMPTY).then_some(result.seed);
-        self.0.entry(result.test.path()).or_default().push(seed);
-    }
 }
 
 impl Search {
@@ -74,12 +61,14 @@ impl Search {
         self.judgements.newly_passing_tests.iter().any(|passing| lab_of(&passing.path()) == lab_of(test))
     }
 
-    /// Counts which changed lines these runs have executed.
+    /// Counts which changed lines these runs of the campaign have executed, and the runs that settled its differences.
     pub(super) fn count(&mut self, plan: &Plan, runs: Uncounted, interrupted: &AtomicBool) {
         let lines = self.reach.change.lines();
+        let repeated = std::mem::take(&mut self.doubts.uncounted);
         for planned in &plan.selection.tests {
             let path = planned.test.path();
-            let Some(runs) = runs.0.get(&path) else { continue };
+            let runs =
+                Vec::from_iter([&runs, &repeated].into_iter().filter_map(|all| all.0.get(&path)).flatten().copied());
             let seeds = Vec::from_iter(runs.iter().flatten().copied());
             self.reach.unmeasured_runs += (runs.len() - seeds.len()) as u64;
             for execution in executions(plan, &planned.test, &seeds, &lines, interrupted) {
