@@ -33,7 +33,8 @@ const SHRINK_TIME: Duration = Duration::from_secs(60);
 const SHRUNK: usize = 5;
 
 pub(super) fn conclude(outcome: Outcome, resume: Option<Resume>) -> Result<Exit, Failed> {
-    let Outcome { campaign, finished, extent, changes, comparison, has_same_code, reach, mut recorder } = outcome;
+    let Outcome { campaign, finished, extent, changes, comparison, has_same_code, reach, pass_record, mut recorder } =
+        outcome;
     let (plan, comparison) = (&campaign.plan, comparison.as_ref());
     let Finished { manifest, summary, failed_build, .. } = &finished;
     let context = Context {
@@ -66,15 +67,19 @@ pub(super) fn conclude(outcome: Outcome, resume: Option<Resume>) -> Result<Exit,
     }
     // Scripts read the verdict of a comparison from the last line.
     let tested = plan.subject.full_name();
-    match last_line {
+    match &last_line {
         Some(verdict) => output::say(&format!("{verdict} · tested {tested}")),
         None if plan.output.shows_details() => recorder.human.begin(&format!("tested {tested}")),
         None => plan.subject.say_if_reference(),
     }
-    match failed_build {
-        Some(failed) => Err(failed.clone()),
-        None => Ok(exit(&campaign, &recorder, verdict.status)),
+    if let Some(failed) = failed_build {
+        return Err(failed.clone());
     }
+    let exit = exit(&campaign, &recorder, verdict.status);
+    if let (Exit::Passed, Some(record), Some(verdict)) = (exit, pass_record, last_line) {
+        record.save(plan, &verdict);
+    }
+    Ok(exit)
 }
 
 /// Shows all that comes before the summary. The reports come last, so that a reader who scrolls up finds them first.

@@ -25,5 +25,5 @@ pub(super) fn run(mut args: TestArgs, own: Own<'_>) -> Result<Exit, Failed> {
     }
     args.gate.chooses_commit = true;
     args.gate.chooses_parts = args.names.is_empty() && args.filter.is_none() && args.lab.labs.is_empty();
-    conclude(gate::run(resolve(args, Driver::Gate, own)?)?, None)
+    gate::run(resolve(args, Driver::Gate, own)?)?.map_or(Ok(Exit::Passed), |outcome| conclude(outcome, None))
 }

@@ -152,6 +152,7 @@ pub(super) fn resolve(mut args: TestArgs, driver: Driver, own: Own<'_>) -> Resul
         }),
         until_new: args.until_new,
         aims_at_change: driver == Driver::Gate && !fixes_runs(&args),
+        trusts_earlier_pass: driver == Driver::Gate && !fixes_runs(&args) && !needs_results(&args),
         slice,
         jobs,
         check_determinism: args.check_determinism,
@@ -208,6 +209,17 @@ fn fixes_runs(args: &TestArgs) -> bool {
     let has_limit =
         args.iterations.is_some() || args.time_budget.is_some() || args.max_fail.is_some() || args.fail_fast;
     has_limit || args.partition.is_some() || args.resume || args.gate.save_baseline.is_some()
+}
+
+/// Returns whether an option asks for more than the verdict of a gate, or for a weaker verdict.
+fn needs_results(args: &TestArgs) -> bool {
+    let has_output = args.reports.files().next().is_some()
+        || args.out.is_some()
+        || args.coverage.is_some()
+        || args.output.message_format == MessageFormat::Json
+        || args.output.prints.is_some()
+        || args.output.verbose;
+    has_output || args.no_cache || args.shrink || args.check_determinism || args.verdict_only
 }
 
 fn mode(args: &TestArgs, driver: Driver) -> Mode {

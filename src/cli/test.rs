@@ -17,5 +17,6 @@ pub(super) fn run(args: TestArgs, arguments: &[OsString], own: Own<'_>) -> Resul
     if old_program::is_old_program() {
         return old_program::serve(plan);
     }
-    conclude(if plan.output.gate.is_used() { gate::run(plan) } else { test::run(plan) }?, resume)
+    let outcome = if plan.output.gate.is_used() { gate::run(plan)? } else { Some(test::run(plan)?) };
+    conclude(outcome.expect("only `raftlab gate` trusts an earlier pass"), resume)
 }

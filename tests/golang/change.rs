@@ -90,6 +90,30 @@ fn commits_that_only_change_other_packages_are_not_copied() {
 }
 
 #[test]
+fn code_that_has_passed_is_not_tested_again() {
+    const GATE: &str = "gate 3A/initial-election --search-budget 0s";
+    const SKIPS: &str = "The same code has already passed it, so no test ran.";
+    let solution = committed(Solution::new()).with("raft/raft.go", "100 * time.Millisecond", "101 * time.Millisecond");
+    solution.0.shell(COMMIT).says(0, &[]);
+    let first = solution.line(GATE);
+    assert_sentences(&first, 0, &["Your change touches no function, only the declaration of heartbeatInterval."]);
+    solution.0.shell(&format!("echo more >>README.md && {COMMIT}")).says(0, &[]);
+    let again = solution.line(GATE);
+    assert_sentences(&again, 0, &[SKIPS]);
+    assert_eq!(again.stderr.lines().last(), first.stderr.lines().last());
+    assert_sentences(&solution.line(&format!("{GATE} --against HEAD~1")), 0, &[SKIPS, "the same as HEAD~1"]);
+    for option in ["--no-cache", "--seed 2", "--junit report.xml", "3A/re-election"] {
+        assert_sentences(&solution.line(&format!("{GATE} {option}")), 0, &["pairs of runs compared"]);
+    }
+
+    // Neither a failure nor other code is remembered as a pass.
+    let solution = solution.with("raft/raft.go", "101 * time.Millisecond", "40 * time.Millisecond");
+    for _ in 0..2 {
+        assert_sentences(&solution.line(GATE), 1, &["too many heartbeats"]);
+    }
+}
+
+#[test]
 fn bug_that_the_tests_no_longer_reach_is_not_fixed() {
     let sleeps = "if hurries {\ntime.Sleep(40 * time.Millisecond)\n} else {\ntime.Sleep(heartbeatInterval)\n}";
     let solution = Solution::new().with("raft/replication.go", "time.Sleep(heartbeatInterval)", sleeps);

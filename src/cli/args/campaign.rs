@@ -193,6 +193,7 @@ pub(super) fn for_gate(option: clap::Arg) -> clap::Arg {
         }
         "against" => option.help("Compare with this revision, or with the last one before it that compiles"),
         "with_x_tests" => for_check(option),
+        "no_cache" => option.hide(false).help("Run the tests even if the same code has already passed the gate"),
         "search_budget" | "gate" => option.requires(clap::builder::Resettable::Reset),
         "failed" | "until_failure" | "until_new" | "baseline" | "allow_known" | "save_baseline" | "time_budget"
         | "fail_fast" | "no_fail_fast" | "max_fail" => option.hide(true),

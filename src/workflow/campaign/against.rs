@@ -129,6 +129,11 @@ impl OldCode {
         CodeChange::between(&old, &new)
     }
 
+    /// Returns the folder with the files of the commit. Its name identifies the commit.
+    pub(super) fn files(&self) -> &Path {
+        &self.checkout.top
+    }
+
     pub(super) fn can_run(&self, planned: &Planned) -> bool {
         self.tests.ready.contains(&planned.test.path())
     }

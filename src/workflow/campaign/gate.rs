@@ -6,8 +6,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::against::OldCode;
+use super::executions::Uncounted;
+use super::passes::PassRecord;
 use super::plan::Plan;
-use super::search::{Search, Uncounted};
+use super::search::Search;
 use super::started::keep_started_parts;
 use crate::gate::{
     BaselineError, Collector, Comparison, Detailed, Examples, Reach, Thresholds, check, compare_detailed,
@@ -43,11 +45,18 @@ pub(crate) struct Gate {
     played: Collector,
     /// Whether each run so far has ended at a `todo!`. None without runs, as in an empty slice.
     is_unwritten: Option<bool>,
+    pub(crate) pass_record: Option<PassRecord>,
+}
+
+pub(crate) enum Opened {
+    Gate(Box<Gate>),
+    /// The same code has already passed, with this verdict in the last line.
+    AlreadyPassed(String),
 }
 
 impl Gate {
     /// Reads the baseline and the thresholds, so that errors are reported before any run is played.
-    pub(crate) fn open(plan: &mut Plan) -> Result<Gate, Failed> {
+    pub(crate) fn open(plan: &mut Plan) -> Result<Opened, Failed> {
         let args = plan.output.gate.clone();
         if args.has_commit() && plan.subject.sources().is_none() {
             return Err(Failed::usage(
@@ -74,10 +83,15 @@ impl Gate {
             })?;
         }
         let old_code = if args.has_commit() { OldCode::open(plan)? } else { None };
+        let trusted = old_code.as_ref().filter(|_| plan.schedule.trusts_earlier_pass);
+        let pass_record = trusted.and_then(|old| PassRecord::of(plan, old, &thresholds));
+        if let Some(verdict) = pass_record.as_ref().and_then(PassRecord::earlier_verdict) {
+            return Ok(Opened::AlreadyPassed(verdict));
+        }
         if args.chooses_parts {
             keep_started_parts(plan, old_code.as_ref())?;
         }
-        Ok(Gate {
+        Ok(Opened::Gate(Box::new(Gate {
             baseline,
             old_code,
             search: None,
@@ -90,7 +104,8 @@ impl Gate {
             save: args.save_baseline.clone(),
             played: Collector::new(plan.manifest()),
             is_unwritten: None,
-        })
+            pass_record,
+        })))
     }
 
     pub(crate) fn add(&mut self, result: &RunResult) {

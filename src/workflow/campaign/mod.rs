@@ -21,6 +21,7 @@
 //! | `executions` | Which lines its runs have executed |
 //! | `experiment` | Its failed tests of services, with the reference Raft |
 //! | `gate`, `against` | Its baseline; the runs of another commit as a baseline |
+//! | `passes` | The code that has already passed a gate |
 //! | `old_program` | Builds that commit, and plays its runs |
 //! | `started`, `round` | The runs with which a gate chooses its parts; any runs beside its campaign |
 //! | `search` | What a gate does after the first runs: |
@@ -45,6 +46,7 @@ pub(crate) mod memory;
 mod new_go;
 pub(crate) mod old_program;
 pub(crate) mod open_problems;
+pub(crate) mod passes;
 pub(crate) mod plan;
 pub(crate) mod probed;
 pub(crate) mod probed_crate;

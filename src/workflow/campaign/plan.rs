@@ -72,6 +72,8 @@ pub(crate) struct Schedule {
     pub(crate) until_new: bool,
     /// Whether a gate adds runs of the tests that execute the changed code.
     pub(crate) aims_at_change: bool,
+    /// Whether a gate runs nothing if the same code has already passed it.
+    pub(crate) trusts_earlier_pass: bool,
     pub(crate) slice: Slice,
     pub(crate) jobs: usize,
     pub(crate) check_determinism: bool,

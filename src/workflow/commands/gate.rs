@@ -3,16 +3,27 @@
 use super::recorder::{Extent, Outcome, Recorder};
 use super::test::play_iterations;
 use crate::runner::internal::{CampaignEvent, Locations, extend};
-use crate::workflow::campaign::gate::Gate;
+use crate::workflow::campaign::gate::{Gate, Opened};
 use crate::workflow::campaign::plan::Plan;
 use crate::workflow::campaign::round::display;
 use crate::workflow::campaign::steps::{Campaign, Finished, Prepared};
 use crate::workflow::error::Failed;
+use crate::workflow::output;
 
-pub(crate) fn run(plan: Plan) -> Result<Outcome, Failed> {
+/// Returns none if no test had to run, because the same code has already passed.
+pub(crate) fn run(plan: Plan) -> Result<Option<Outcome>, Failed> {
     let mut prepared = Prepared::new(plan)?;
     // A wrong baseline must not leave an empty folder behind.
-    let gate = Gate::open(&mut prepared.plan)?;
+    let gate = match Gate::open(&mut prepared.plan)? {
+        Opened::Gate(gate) => *gate,
+        Opened::AlreadyPassed(verdict) => {
+            prepared.plan.output.say(
+                "The gate passes. The same code has already passed it, so no test ran. --no-cache runs the tests again.",
+            );
+            output::say(&format!("{verdict} · tested {}", prepared.plan.subject.full_name()));
+            return Ok(None);
+        }
+    };
     let (campaign, start) = prepared.open(Some(gate))?;
     let (plan, interrupted) = (&campaign.plan, &campaign.interrupted);
     let (mut recorder, progress) = Recorder::begin(plan, start);
@@ -34,7 +45,7 @@ pub(crate) fn run(plan: Plan) -> Result<Outcome, Failed> {
     let mut outcome = recorder.conclude(campaign, finished, Extent::Whole);
     let saved = gate.save(&outcome.campaign.plan, &outcome.finished.summary, outcome.recorder.memory.known_findings());
     outcome.recorder.unless_failed(saved);
-    Ok(Outcome { comparison, has_same_code: gate.has_same_code, reach, ..outcome })
+    Ok(Some(Outcome { comparison, has_same_code: gate.has_same_code, reach, pass_record: gate.pass_record, ..outcome }))
 }
 
 /// Adds the runs that the gate asks for to the campaign. So they have traces, and reports can show them.

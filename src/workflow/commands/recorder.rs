@@ -9,6 +9,7 @@ use crate::report::internal::{Human, Json, count, terminal_width, wrap};
 use crate::runner::internal::{CampaignEvent, Locations, Progress, RunResult, Summary};
 use crate::workflow::campaign::locate::locate;
 use crate::workflow::campaign::memory::Memory;
+use crate::workflow::campaign::passes::PassRecord;
 use crate::workflow::campaign::plan::Plan;
 use crate::workflow::campaign::results::Results;
 use crate::workflow::campaign::steps::{Campaign, Finished, Start};
@@ -53,6 +54,8 @@ pub(crate) struct Outcome {
     pub(crate) has_same_code: bool,
     /// The code that differs from the compared commit, and the runs that have executed it.
     pub(crate) reach: Option<Reach>,
+    /// Where a gate notes that this code has passed.
+    pub(crate) pass_record: Option<PassRecord>,
     pub(crate) recorder: Recorder,
 }
 
@@ -206,6 +209,7 @@ impl Recorder {
             comparison: None,
             has_same_code: false,
             reach: None,
+            pass_record: None,
             recorder: self,
         }
     }
