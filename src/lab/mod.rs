@@ -71,6 +71,7 @@ pub(crate) use part_names::PartNames;
 pub(crate) use policy::{Charge, Clause, FailingRules, Offence, Percent, Policy, Preset, Statement};
 pub(crate) use prospect::Prospect;
 pub use select::SelectError;
+pub(crate) use select::select_stored;
 pub use sign::Sign;
 pub use test::{Lab, Part, Test, TestInfo};
 pub use texts::LabTexts;

@@ -49,8 +49,7 @@ impl Lab {
             let matching =
                 |way: &fn(&str, &Test) -> bool| self.tests().filter(|test| way(name, test)).collect::<Vec<_>>();
             let found = WAYS.iter().map(matching).find(|found| !found.is_empty());
-            meant
-                .extend(found.ok_or_else(|| SelectError::Unknown { name: name.clone(), nearest: self.nearest(name) })?);
+            meant.extend(found.ok_or_else(|| unknown(name, &Vec::from_iter(self.tests().map(|test| &*test.info))))?);
         }
         let named = |test: &&Arc<Test>| names.is_empty() || meant.iter().any(|one| Arc::ptr_eq(one, test));
         let kept = |test: &&Arc<Test>| {
@@ -76,23 +75,41 @@ impl Lab {
         let own = self.parts.iter().map(|part| &part.name).find(is_meant).filter(|_| is_unknown);
         own.map_or_else(|| name.to_owned(), |own| format!("{own}{rest}"))
     }
+}
 
-    fn nearest(&self, name: &str) -> Vec<String> {
-        let parts = self.parts.iter().map(|part| part.name.clone());
-        let tests = self.tests().flat_map(|test| [test.path(), test.info.name.clone(), test.info.course_name.clone()]);
-        let wanted = name.to_lowercase();
-        let mut scored: Vec<(f64, String)> = parts
-            .chain(tests)
-            .map(|known| (strsim::jaro_winkler(&wanted, &known.to_lowercase()), known))
-            .filter(|(score, _)| *score >= SIMILAR)
-            .collect();
-        scored.order_by(|(a, _), (b, _)| b.total_cmp(a));
-        scored.into_iter().take(SUGGESTIONS).map(|(_, known)| known).collect()
-    }
+/// Returns the tests of a stored campaign that a name selects. Packages and targets select nothing, because a campaign does
+/// not store the labs of its tests.
+pub(crate) fn select_stored<'a>(name: &str, tests: &[&'a TestInfo]) -> Result<Vec<&'a TestInfo>, SelectError> {
+    let matching =
+        |way: fn(&str, &TestInfo) -> bool| Vec::from_iter(tests.iter().copied().filter(|test| way(name, test)));
+    let found = [means, is_renumbered, is_in_any_part].into_iter().map(matching).find(|found| !found.is_empty());
+    found.ok_or_else(|| unknown(name, tests))
+}
+
+fn unknown(name: &str, tests: &[&TestInfo]) -> SelectError {
+    let mut parts = Vec::from_iter(tests.iter().map(|test| test.part.clone()));
+    parts.dedup();
+    let names = tests.iter().flat_map(|test| [test.path(), test.name.clone(), test.course_name.clone()]);
+    let wanted = name.to_lowercase();
+    let mut scored: Vec<(f64, String)> = parts
+        .into_iter()
+        .chain(names)
+        .map(|known| (strsim::jaro_winkler(&wanted, &known.to_lowercase()), known))
+        .filter(|(score, _)| *score >= SIMILAR)
+        .collect();
+    scored.order_by(|(a, _), (b, _)| b.total_cmp(a));
+    let nearest = scored.into_iter().take(SUGGESTIONS).map(|(_, known)| known).collect();
+    SelectError::Unknown { name: name.to_owned(), nearest }
 }
 
 /// The ways in which a name can mean a test. The first one that fits any test counts.
-const WAYS: [fn(&str, &Test) -> bool; 5] = [means, is_of_package, is_renumbered, is_in_any_part, is_of_target];
+const WAYS: [fn(&str, &Test) -> bool; 5] = [
+    |name, test| means(name, &test.info),
+    is_of_package,
+    |name, test| is_renumbered(name, &test.info),
+    |name, test| is_in_any_part(name, &test.info),
+    is_of_target,
+];
 
 /// `go test` takes a package, such as `./raft1` or `6.5840/kvraft1/...`.
 fn is_of_package(name: &str, test: &Test) -> bool {
@@ -123,15 +140,15 @@ fn is_of_target(name: &str, test: &Test) -> bool {
     test.info.is_of_course() && target.is_some_and(is_named)
 }
 
-fn is_renumbered(name: &str, test: &Test) -> bool {
-    let (part, own) = (split(name).1.to_uppercase(), &test.info.part);
+fn is_renumbered(name: &str, test: &TestInfo) -> bool {
+    let (part, own) = (split(name).1.to_uppercase(), &test.part);
     let later = |part: &str| Edition::From2024.part_name(part);
     is_in_any_part(name, test) && (later(&part) == *own || later(own) == part)
 }
 
 /// Editions also move tests to other parts, or leave the part out of their names.
-fn is_in_any_part(name: &str, test: &Test) -> bool {
-    let own = split(&test.info.course_name).0;
+fn is_in_any_part(name: &str, test: &TestInfo) -> bool {
+    let own = split(&test.course_name).0;
     !own.is_empty() && split(name).0.eq_ignore_ascii_case(own)
 }
 
@@ -145,9 +162,9 @@ fn split(name: &str) -> (&str, &str) {
     }
 }
 
-fn means(name: &str, test: &Test) -> bool {
+fn means(name: &str, test: &TestInfo) -> bool {
     let same = |other: &str| name.eq_ignore_ascii_case(other);
-    let TestInfo { part, name: own, course_name, .. } = &*test.info;
+    let TestInfo { part, name: own, course_name, .. } = test;
     same("all") || same(part) || same(&test.path()) || same(own) || (!name.is_empty() && same(course_name))
 }
 
