@@ -110,6 +110,7 @@ pub(crate) mod internal {
     pub(crate) use super::run::panics::with_backtraces;
     pub(crate) use super::run::play::{FinalState, play, play_until};
     pub(crate) use super::run::run_result::Run;
+    pub(crate) use super::run::traces::{blocks_of, first_line};
     pub(crate) use super::scheduling::engine::{Event, Workers};
     pub(crate) use super::scheduling::listener::Listener;
     pub(crate) use super::scheduling::watched::play_watched;

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::outcome::Finding;
 use crate::base::{Instant, ServerId};
 use crate::fact::internal::{Fact, References};
+use crate::trace::Topic;
 use crate::trace::parse::{self, Record, tester_records};
 
 /// Maximum number of lines that are cited.
@@ -31,7 +32,10 @@ pub(in crate::runner) fn finding_line(finding: &Finding, end: Instant) -> String
 
 /// Returns whether a line of a trace contains a finding in JSON. People do not need it.
 pub fn is_finding_line(line: &[u8]) -> bool {
-    std::str::from_utf8(line).is_ok_and(|line| finding_in(line).is_some())
+    // `raftlab grep` asks this for millions of lines, and nearly all of them have another topic.
+    let after_time = line.iter().position(|byte| *byte == b' ').map(|space| line[space..].trim_ascii_start());
+    after_time.is_some_and(|rest| rest.starts_with(Topic::Test.name().as_bytes()))
+        && std::str::from_utf8(line).is_ok_and(|line| finding_in(line).is_some())
 }
 
 /// Returns the instant and the JSON of the last line with a finding.

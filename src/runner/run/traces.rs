@@ -2,7 +2,7 @@
 //! compressed.
 
 use std::fs;
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
@@ -279,18 +279,51 @@ impl Destination for Recorded {
 /// # Errors
 /// If the file cannot be read.
 pub fn lines_of(path: &Path, mut each: impl FnMut(&[u8]) -> bool) -> io::Result<()> {
+    blocks_of(path, |mut lines| {
+        while !lines.is_empty() {
+            let line;
+            (line, lines) = first_line(lines);
+            if !each(line) {
+                return false;
+            }
+        }
+        true
+    })
+}
+
+/// Like [`lines_of`], but each call gets many whole lines, with their line endings.
+pub(crate) fn blocks_of(path: &Path, mut each: impl FnMut(&[u8]) -> bool) -> io::Result<()> {
+    /// The size of zstd's blocks.
+    const BLOCK: usize = 128 * 1024;
     let file = fs::File::open(path)?;
     let compressed = path.extension().is_some_and(|ending| ending == "zst");
-    let mut reader: Box<dyn BufRead> =
-        if compressed { Box::new(BufReader::new(zstd::Decoder::new(file)?)) } else { Box::new(BufReader::new(file)) };
-    let mut line = Vec::new();
-    while reader.read_until(b'\n', &mut line)? > 0 {
-        // An editor, or Git on Windows, may have saved the trace.
-        let text = line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&line);
-        if !each(text.strip_suffix(b"\r\n").or(text.strip_suffix(b"\n")).unwrap_or(text)) {
-            break;
+    let mut reader: Box<dyn Read> = if compressed { Box::new(zstd::Decoder::new(file)?) } else { Box::new(file) };
+    // The buffer begins with the part of a line that the last block has left over.
+    let (mut buffer, mut left_over) = (vec![0; BLOCK], 0);
+    loop {
+        if left_over == buffer.len() {
+            buffer.resize(2 * left_over, 0);
         }
-        line.clear();
+        let end = match reader.read(&mut buffer[left_over..]) {
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
+            read => left_over + read?,
+        };
+        let has_ended = end == left_over;
+        let last_newline = memchr::memrchr(b'\n', &buffer[left_over..end]);
+        let length = if has_ended { end } else { last_newline.map_or(0, |newline| left_over + newline + 1) };
+        let goes_on = length == 0 || each(&buffer[..length]);
+        if has_ended || !goes_on {
+            return Ok(());
+        }
+        buffer.copy_within(length..end, 0);
+        left_over = end - length;
     }
-    Ok(())
+}
+
+/// Returns the first of several lines without its line ending, and the other lines.
+pub(crate) fn first_line(lines: &[u8]) -> (&[u8], &[u8]) {
+    let (line, others) = lines.split_at(memchr::memchr(b'\n', lines).map_or(lines.len(), |newline| newline + 1));
+    // An editor, or Git on Windows, may have saved the trace.
+    let text = line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(line);
+    (text.strip_suffix(b"\r\n").or(text.strip_suffix(b"\n")).unwrap_or(text), others)
 }
