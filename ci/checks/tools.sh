@@ -22,6 +22,7 @@ done
 python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
 [ -d /usr/share/gocode/src/go.etcd.io/etcd ] || missing+=(golang-etcd-server-dev)
 [ -d /usr/share/gocode/src/github.com/hashicorp/raft ] || missing+=(golang-github-hashicorp-raft-dev)
+has rg || missing+=(ripgrep)
 has script || missing+=(bsdutils)
 has chromium || has chromium-browser || has google-chrome || has chrome || missing+=(chromium)
 if [ ${#missing[@]} -gt 0 ]; then

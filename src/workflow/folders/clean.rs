@@ -6,7 +6,10 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::history::{SOLUTION, is_key};
-use super::runs::{IGNORE_ALL, NAME, RUNS, TARGETS, all_below, hand_in_around, has_own_name, is_own_link, remove_link};
+use super::runs::{
+    IGNORE_ALL, NAME, RUNS, SEARCH_ALL, SEARCH_FILE, TARGETS, all_below, hand_in_around, has_own_name, is_own_link,
+    remove_link,
+};
 use super::{Cleaned, entries, is_locked, is_real_folder, is_regular, problems, size_of, subfolders};
 use crate::owned::LIST;
 use crate::runner::{LOCK, MANIFEST, StoredCampaign, campaign_files};
@@ -117,10 +120,14 @@ fn remove_if_empty(parent: &Path) {
             let _ = remove_link(link);
         }
     }
-    let has_own_pattern =
-        |file: &Path| is_regular(file) && fs::read_to_string(file).is_ok_and(|text| text == IGNORE_ALL);
-    if parent.ends_with(TARGETS) && inside == [parent.join(".gitignore")] && has_own_pattern(&inside[0]) {
-        let _ = fs::remove_file(&inside[0]);
+    let has_text = |file: &Path, own: &str| is_regular(file) && fs::read_to_string(file).is_ok_and(|text| text == own);
+    let is_own_ignore_file = |file: &PathBuf| {
+        let is_for_git = parent.ends_with(TARGETS) && file.ends_with(".gitignore") && has_text(file, IGNORE_ALL);
+        is_for_git || file.ends_with(SEARCH_FILE) && has_text(file, SEARCH_ALL)
+    };
+    let left = entries(parent);
+    if left.iter().all(is_own_ignore_file) {
+        left.iter().for_each(|file| _ = fs::remove_file(file));
     }
     if is_real_folder(parent) {
         let _ = fs::remove_dir(parent);

@@ -7,11 +7,15 @@ use std::process::Command;
 
 use crate::owned;
 
+pub(super) fn is_in_repository() -> bool {
+    std::env::current_dir().is_ok_and(|here| here.ancestors().any(|folder| folder.join(".git").exists()))
+}
+
 /// Lets the repository around the current folder ignore everything with this name, if there is a repository.
 ///
 /// The pattern goes to `.git/info/exclude`. A `.gitignore` is the user's file, and one within the results cannot hide a link.
 pub(super) fn ignore(name: &str) -> io::Result<()> {
-    if !std::env::current_dir()?.ancestors().any(|folder| folder.join(".git").exists()) {
+    if !is_in_repository() {
         return Ok(());
     }
     // Worktrees and submodules keep this file elsewhere.

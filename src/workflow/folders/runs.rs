@@ -30,6 +30,11 @@ pub(super) const TARGETS: &str = ".raftlab-runs";
 /// The `.gitignore` of that folder.
 pub(super) const IGNORE_ALL: &str = "*\n";
 
+/// ripgrep obeys Git's ignore rules, such as that pattern or a user's `*.log`. Its own file overrides them, and Git does not
+/// read that file.
+pub(super) const SEARCH_FILE: &str = ".ignore";
+pub(super) const SEARCH_ALL: &str = "!*\n.*\n";
+
 /// The file of a campaign with the name under which raftlab has created its folder.
 pub(super) const NAME: &str = ".raftlab-name";
 
@@ -42,6 +47,15 @@ const PACKAGE_DEPTH: usize = 2;
 /// Creates [`RUNS`] in the current folder, unless it exists.
 pub(crate) fn prepare() -> io::Result<()> {
     let runs = Path::new(RUNS);
+    create_default(runs)?;
+    if is_real_folder(runs) && git::is_in_repository() {
+        // Results do not depend on ripgrep.
+        let _ = write_if_missing(&runs.join(SEARCH_FILE), SEARCH_ALL);
+    }
+    Ok(())
+}
+
+fn create_default(runs: &Path) -> io::Result<()> {
     // Results do not depend on Git, which need not even be installed.
     let _ = git::ignore(RUNS);
     // An unpacked hand-in has the link without its target.
@@ -167,11 +181,15 @@ fn link_out_of(src: &Path, parent: &Path, link: &Path) -> io::Result<()> {
     linked
 }
 
-/// Keeps the folder with the targets out of Git.
+/// Keeps the folder with the targets out of Git, but lets ripgrep search it.
 fn ignore_all(targets: &Path) -> io::Result<()> {
-    let file = targets.join(".gitignore");
-    let is_missing = fs::symlink_metadata(&file).is_err() || is_regular(&file) && size_of(&file) == 0;
-    if is_missing { owned::replace(&file, IGNORE_ALL.as_bytes()) } else { Ok(()) }
+    write_if_missing(&targets.join(".gitignore"), IGNORE_ALL)?;
+    write_if_missing(&targets.join(SEARCH_FILE), SEARCH_ALL)
+}
+
+fn write_if_missing(file: &Path, text: &str) -> io::Result<()> {
+    let is_missing = fs::symlink_metadata(file).is_err() || is_regular(file) && size_of(file) == 0;
+    if is_missing { owned::replace(file, text.as_bytes()) } else { Ok(()) }
 }
 
 #[cfg(unix)]
