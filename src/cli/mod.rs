@@ -157,7 +157,7 @@ fn dispatch(args: Args, arguments: &[OsString], own: Own<'_>, bugs: Option<Bugs>
         Command::Problems(args) => problems::run(&args, own),
         Command::Replay(mut args) => replay::run(&mut args, arguments, own, color),
         Command::Shrink(mut args) => shrink::run(&mut args, own),
-        Command::Show(args) => show::run(&args, color),
+        Command::Show(args) => show::run(&args, color, own),
         Command::View(args) => diagram::run(args, own),
         #[cfg(all(unix, feature = "grade"))]
         Command::Grade(args) => grade::run(&args),
@@ -170,7 +170,7 @@ fn dispatch(args: Args, arguments: &[OsString], own: Own<'_>, bugs: Option<Bugs>
         Command::Merge(args) => merge::run(&args),
         Command::Report(args) => report::run(&args),
         Command::Compare(args) => compare::run(&args),
-        Command::Grep(args) => grep::run(&args, color),
+        Command::Grep(args) => grep::run(&args, color, own),
         Command::Clean(args) => clean::run(&args),
         Command::List(args) => list::run(&args, own),
         Command::Bugs(args) => match bugs {

@@ -7,11 +7,12 @@ use std::path::Path;
 use super::args::{ColorChoice, ShowArgs};
 use super::{trace_files, view};
 use crate::runner::lines_of;
+use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::output;
 
-pub(super) fn run(args: &ShowArgs, color: ColorChoice) -> Result<Exit, Failed> {
-    let trace = trace_files::find(&args.trace);
+pub(super) fn run(args: &ShowArgs, color: ColorChoice, own: Own<'_>) -> Result<Exit, Failed> {
+    let trace = trace_files::find(&args.trace, own);
     let path = trace.display();
     let mut view = view::resolve(&args.view, crate::cli::colour::colours_stdout(color))?;
     check_file(&trace)?;

@@ -1,11 +1,13 @@
 //! Finds stored traces, and gives them the short names that `raftlab grep` prints and `raftlab show` opens.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use crate::base::OrderBy as _;
-use crate::runner::StoredCampaign;
+use crate::runner::internal::{Outcome, Run, StoredCampaign};
+use crate::workflow::campaign::open_problems::campaigns_here;
+use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::Failed;
 use crate::workflow::folders::history::campaigns_in;
 use crate::workflow::folders::runs::RUNS;
@@ -17,40 +19,68 @@ const ENDINGS: [&str; 2] = [".log", ".log.zst"];
 pub(super) struct TraceFile {
     pub(super) path: PathBuf,
     pub(super) name: String,
-    pub(super) has_failed: bool,
+    /// None if no stored result names this trace.
+    pub(super) outcome: Option<RunOutcome>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum RunOutcome {
+    Passed,
+    /// The run has an error, such as a data race, but the test's own checks have not failed.
+    BrokeRule,
+    FailedTest,
+}
+
+impl RunOutcome {
+    fn of(run: &Run) -> RunOutcome {
+        match (&run.outcome, run.checks_met) {
+            (outcome, _) if outcome.passed() => RunOutcome::Passed,
+            (_, Some(true)) | (Outcome::Violated(_), None) => RunOutcome::BrokeRule,
+            _ => RunOutcome::FailedTest,
+        }
+    }
+}
+
+impl TraceFile {
+    /// Without a result, the file's name has to tell, because only the traces of passed runs are compressed.
+    pub(super) fn has_failed(&self) -> bool {
+        self.path.extension().is_none_or(|ending| ending != "zst") && self.outcome != Some(RunOutcome::Passed)
+    }
+}
+
+/// Returns the same path for all the ways to name a file.
+pub(super) fn real_path(path: &Path) -> PathBuf {
+    fs::canonicalize(path).unwrap_or_else(|_| path.to_owned())
 }
 
 /// Returns all traces in a folder and its subfolders, or the file itself. Those of a merged campaign are in the folders of
 /// its slices. With `is_one_of_several`, the names begin with the folder.
 pub(super) fn traces_of(root: &Path, is_one_of_several: bool) -> Result<Vec<TraceFile>, Failed> {
-    let (mut paths, mut passed) = (BTreeSet::new(), BTreeSet::new());
+    let (mut paths, mut outcomes) = (BTreeSet::new(), BTreeMap::new());
     if fs::metadata(root).map_err(|error| unreadable(root, &error))?.is_file() {
         paths.insert(root.to_owned());
     } else {
         collect(root, &mut paths)?;
     }
-    let whole = |path: &Path| fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
-    let own: BTreeSet<PathBuf> = paths.iter().map(|path| whole(path)).collect();
-    // A trace is two levels below its campaign. The results say which plain traces belong to runs that have passed.
+    let own: BTreeSet<PathBuf> = paths.iter().map(|path| real_path(path)).collect();
+    // A trace is two levels below its campaign. The results say how its run has ended.
     let mut folders: BTreeSet<PathBuf> =
         own.iter().filter_map(|path| Some(path.parent()?.parent()?.to_owned())).collect();
-    folders.insert(whole(root));
+    folders.insert(real_path(root));
     for campaign in folders.iter().filter_map(|folder| StoredCampaign::open(folder).ok()) {
-        let is_searched = campaign.folder == whole(root);
+        let is_searched = campaign.folder == real_path(root);
         // The traces can be searched even if the results are damaged.
         let _ = campaign.read_runs(|result| {
-            let Some(trace) = result.trace.as_deref().map(whole) else { return };
+            let Some(trace) = result.trace.as_deref().map(real_path) else { return };
             if is_searched && !own.contains(&trace) && trace.is_file() {
                 paths.insert(trace.clone());
             }
-            if result.run.outcome.passed() {
-                passed.insert(trace);
-            }
+            outcomes.insert(trace, RunOutcome::of(&result.run));
         });
     }
     let file = |path: PathBuf| TraceFile {
         name: if is_one_of_several { without_ending(&path) } else { short_name(&path, root) },
-        has_failed: path.extension().is_none_or(|ending| ending != "zst") && !passed.contains(&whole(&path)),
+        outcome: outcomes.get(&real_path(&path)).copied(),
         path,
     };
     let mut traces: Vec<TraceFile> = paths.into_iter().map(file).collect();
@@ -60,25 +90,28 @@ pub(super) fn traces_of(root: &Path, is_one_of_several: bool) -> Result<Vec<Trac
 
 /// Returns the trace that a user has named: a file, or a name from the output of `raftlab grep`, with or without the line.
 /// A short name means the newest campaign that has this run.
-pub(super) fn find(typed: &Path) -> PathBuf {
-    let text = typed.to_string_lossy();
-    let without_line =
-        text.trim_end_matches(':').trim_end_matches(|sign: char| sign.is_ascii_digit()).strip_suffix(':');
-    let name = without_line.unwrap_or(text.trim_end_matches(':'));
-    let campaigns =
-        || campaigns_in(Path::new(RUNS)).into_iter().rev().chain(campaigns_in(Path::new(".")).into_iter().rev());
-    let folders = [PathBuf::new(), PathBuf::from(RUNS)].into_iter().chain(campaigns());
-    let mut files = folders.flat_map(|folder| ENDINGS.map(|ending| folder.join(format!("{name}{ending}"))));
-    let in_merged = || {
-        let traces = campaigns()
-            .filter(|folder| StoredCampaign::open(folder).is_ok())
-            .filter_map(|folder| traces_of(&folder, false).ok());
-        traces.flatten().find(|trace| trace.name == name).map(|trace| trace.path)
-    };
+pub(super) fn find(typed: &Path, own: Own<'_>) -> PathBuf {
     if typed.exists() {
         return typed.to_owned();
     }
+    let text = typed.to_string_lossy();
+    let name = run_name_in(&text);
+    let newest_first = |folder: &str| campaigns_in(Path::new(folder)).into_iter().rev();
+    let campaigns = Vec::from_iter(newest_first(RUNS).chain(newest_first(".")).chain(campaigns_here(own)));
+    let folders = [PathBuf::new(), PathBuf::from(RUNS)].into_iter().chain(campaigns.clone());
+    let mut files = folders.flat_map(|folder| ENDINGS.map(|ending| folder.join(format!("{name}{ending}"))));
+    let in_merged = || {
+        let stored = campaigns.iter().filter(|folder| StoredCampaign::open(folder).is_ok());
+        let mut traces = stored.filter_map(|folder| traces_of(folder, false).ok()).flatten();
+        traces.find(|trace| trace.name == name).map(|trace| trace.path)
+    };
     files.find(|file| file.is_file()).or_else(in_merged).unwrap_or_else(|| typed.to_owned())
+}
+
+/// Removes the line number from a name such as `backup/000001-0x12:40:`.
+pub(super) fn run_name_in(text: &str) -> &str {
+    let text = text.trim_end_matches(':');
+    text.trim_end_matches(|sign: char| sign.is_ascii_digit()).strip_suffix(':').unwrap_or(text)
 }
 
 fn collect(folder: &Path, traces: &mut BTreeSet<PathBuf>) -> Result<(), Failed> {
@@ -101,7 +134,7 @@ fn collect(folder: &Path, traces: &mut BTreeSet<PathBuf>) -> Result<(), Failed> 
 fn short_name(trace: &Path, root: &Path) -> String {
     let below = trace.strip_prefix(root).map_or(0, |rest| rest.components().count());
     // `.` has no name.
-    let whole = fs::canonicalize(trace).unwrap_or_else(|_| trace.to_owned());
+    let whole = real_path(trace);
     let components: Vec<_> = whole.components().collect();
     let start = components.len().saturating_sub(below.max(2));
     without_ending(&components[start..].iter().collect::<PathBuf>())

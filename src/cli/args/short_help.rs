@@ -11,7 +11,7 @@ const COMMON: [(&str, &str); 8] = [
     ("shrink", "seed iteration go time-budget jobs out"),
     ("view", "seed iteration go out no-open"),
     ("grade", "test policy roster student dry-run iterations out jobs resume gradescope"),
-    ("grep", "ignore-case context count files-with-matches failed columns only server from to"),
+    ("grep", "ignore-case context count only-matching failed failed-test columns only server from to help"),
 ];
 
 pub(super) fn shortened(command: Command) -> Command {

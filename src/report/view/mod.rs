@@ -12,12 +12,14 @@ mod topics;
 pub use filter::Filter;
 pub use topics::{UnknownTopic, topics_named};
 
+use std::ops::Range;
+
 use crate::base::ClientId;
 use crate::runner::is_finding_line;
 use crate::trace::parse::Line;
 use client::Followed;
 use columns::Columns;
-use palette::Palette;
+use palette::{HIGHLIGHT, Palette};
 
 /// A view of a trace. It must receive all lines of the trace in order. Use a new clone for each trace.
 #[derive(Clone, Debug)]
@@ -54,6 +56,15 @@ impl View {
         self.columns.is_some()
     }
 
+    pub(crate) fn is_coloured(&self) -> bool {
+        self.palette.is_some()
+    }
+
+    /// Returns whether the view learns from earlier lines. Otherwise, [`View::keeps`] can get lines in any order.
+    pub(crate) fn needs_all_lines(&self) -> bool {
+        self.client.is_some() || self.columns.is_some()
+    }
+
     /// Processes the next line of the trace. Returns whether it is shown.
     pub fn keeps(&mut self, line: &[u8]) -> bool {
         if self.is_plain {
@@ -82,6 +93,22 @@ impl View {
             let (begin, end) = self.palette.as_ref().map_or(("", ""), |palette| palette.around(read.topic));
             [begin, &row, end, "\n"].into_iter().for_each(|part| output.extend_from_slice(part.as_bytes()));
         }
+    }
+
+    /// Like [`View::draw`], but highlights some ranges of the line, if the view has colours and no columns.
+    pub(crate) fn draw_highlighted(&self, line: &[u8], ranges: &[Range<usize>], output: &mut Vec<u8>) {
+        let Some(palette) = self.palette.as_ref().filter(|_| self.columns.is_none() && !ranges.is_empty()) else {
+            return self.draw(line, output);
+        };
+        let (begin, end) = Line::read(line).map_or(("", ""), |read| palette.around(read.topic));
+        output.extend_from_slice(begin.as_bytes());
+        let mut drawn = 0;
+        for range in ranges {
+            let [on, off] = HIGHLIGHT.map(str::as_bytes);
+            output.extend([&line[drawn..range.start], on, &line[range.clone()], off].concat());
+            drawn = range.end;
+        }
+        output.extend([&line[drawn..], end.as_bytes(), b"\n"].concat());
     }
 }
 

@@ -9,6 +9,9 @@ use crate::trace::Topic;
 /// Resets the colour.
 const RESET: &str = "\x1b[0m";
 
+/// Turn bold, reversed text on and off. A colour would not stand out, because each topic has one.
+pub(super) const HIGHLIGHT: [&str; 2] = ["\x1b[1;7m", "\x1b[22;27m"];
+
 /// The escape code that starts each topic's colour. Terminals with fewer colours get the nearest one.
 #[derive(Clone, Debug)]
 pub(super) struct Palette([String; Topic::ALL.len()]);

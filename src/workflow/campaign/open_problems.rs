@@ -5,14 +5,16 @@
 use std::path::{Path, PathBuf};
 
 use super::memory::record_file;
-use super::subject::Subject;
+use super::subject::{Own, Subject};
 use crate::base::OrderBy as _;
 use crate::memory::{Code, Entry, Name, Record};
 use crate::runner::internal::{StoredCampaign, Summary};
+use crate::workflow::cargo::find::crate_here;
 use crate::workflow::cargo::metadata::Crate;
 use crate::workflow::error::Failed;
 use crate::workflow::folders::history::campaigns_of;
 use crate::workflow::folders::runs::RUNS;
+use crate::workflow::options::SubjectArgs;
 use crate::workflow::output;
 
 pub(crate) struct OpenProblems {
@@ -41,6 +43,16 @@ pub(crate) enum Seen {
     BeforeEdit {
         has_passed_again: bool,
     },
+}
+
+/// Returns the folders of the recent campaigns of the solution around the current folder, the newest first.
+pub(crate) fn campaigns_here(own: Own<'_>) -> Vec<PathBuf> {
+    let solution = match crate_here().filter(|_| own.is_reference()) {
+        Some(folder) => Crate::open(&folder).map(|found| (Some(found.folder), found.name)),
+        None => Subject::find(&SubjectArgs::default(), own).map(|found| (found.sources(), found.name)),
+    };
+    let Ok((Some(sources), name)) = solution else { return Vec::new() };
+    campaigns_of(Path::new(RUNS), Some(&sources), &name).map(|campaign| campaign.folder).collect()
 }
 
 impl OpenProblems {
