@@ -14,7 +14,7 @@ use crate::report::problems::describe;
 use crate::report::snippet::{narrow_snippet, other_location, position};
 use crate::report::units::count;
 use crate::report::wrap::wrap;
-use crate::runner::internal::{Location, Summary, Symptom};
+use crate::runner::internal::{Location, RunResult, Summary, Symptom};
 use crate::sources::Listing;
 use crate::verdict::{Status, Verdict};
 
@@ -116,6 +116,7 @@ impl Page {
         if !problem.is_unwritten() {
             lines.add_wrapped(evidence(&description, &locations), self.width, LABEL_WIDTH);
             lines.add_wrapped(meaning(problem, summary), self.width, 2);
+            trace_name(&problem.lead().result).inspect(|name| lines.add(&format!("Trace: {name}")));
         }
         lines.text()
     }
@@ -127,6 +128,13 @@ impl Page {
             ..location.clone()
         }
     }
+}
+
+/// Returns the name of a campaign's trace that `raftlab show` and `raftlab grep` take. The path would need two rows.
+fn trace_name(result: &RunResult) -> Option<String> {
+    let trace =
+        result.trace.as_ref().filter(|trace| trace.parent().is_some_and(|test| test.ends_with(&result.test.name)))?;
+    Some(line(&format!("{}/{}", result.test.name, trace.file_prefix()?.display())))
 }
 
 fn evidence(description: &Description<'_>, locations: &[Location]) -> Lines {
