@@ -17,6 +17,7 @@ mod duties;
 mod explained;
 mod gallery;
 mod going_back;
+mod grep;
 mod habits;
 mod hangs;
 mod home;

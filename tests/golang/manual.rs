@@ -35,6 +35,11 @@ fn guide_to_many_runs_can_be_followed() {
 }
 
 #[test]
+fn guide_to_searches_can_be_followed() {
+    follow(include_str!("../../docs/students/search.md"), &copy_of_2026(), &[1, 0, 1, 0, 0, 0]);
+}
+
+#[test]
 fn guide_for_students_can_be_followed() {
     let solution = copy_of_2026();
     let codes_by_section: [&[i32]; 9] = [&[0], &[1], &[0], &[1], &[1, 0, 0], &[1], &[1, 1, 1, 1], &[1], &[0]];
