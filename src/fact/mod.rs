@@ -52,6 +52,12 @@ impl table::Fact {
     pub(crate) fn is_note(&self) -> bool {
         self.is_of_slow_machine()
             || matches!(self, Self::Unconfirmed { .. } | Self::EvenCluster { .. } | Self::DrawnOptions { .. })
-            || matches!(self, Self::MostlyComputed { .. } | Self::TwoReadings { .. } | Self::AlreadyCommitted { .. })
+            || matches!(
+                self,
+                Self::MostlyComputed { .. }
+                    | Self::TwoReadings { .. }
+                    | Self::GuessedField { .. }
+                    | Self::AlreadyCommitted { .. }
+            )
     }
 }

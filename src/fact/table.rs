@@ -346,7 +346,7 @@ facts! {
     GaveSnapshot { server: Incarnation, index: Index, at: Instant }
         => "the service of {server} gave its Raft a snapshot through index {index} at {at}";
     SnapshotsAreOff { server: Incarnation }
-        => "`max_raft_state` is `None`, so there must be none";
+        => "{}, so there must be none", terms.choose("`max_raft_state` is `None`", "`maxraftstate` is -1");
 
     // Operations of clients
 
@@ -930,6 +930,9 @@ facts! {
     TwoReadings { variable: String, field: String, other: String, setting: String }
         => "`{field}` and `{other}` both behave like {variable}, but differ in this run; if `{field}` is right, write \
             `\"{setting}\" = \"{variable}\"` below `[names]` in raftlab.toml";
+    GuessedField { variable: String, field: String, setting: String }
+        => "raftlab reads {variable} from `{field}` only because of its name; to choose another field, name it below `[names]` in \
+            raftlab.toml, as in `\"{setting}\" = \"{variable}\"`";
     HangEndedRun {}
         => "raftlab has ended the run here; `raftlab test` without a search lets it go on to the test's verdict";
     UsesAtomic { line: String }

@@ -66,6 +66,8 @@ pub(super) struct Glass {
     /// None if nothing was saved, or if its meaning is not clear.
     pub(super) saved: Option<saved::Form>,
     pub(super) mappings: Vec<Mapping>,
+    /// The fields that were chosen by their names alone.
+    pub(super) guesses: Vec<Doubt>,
 }
 
 impl Glass {

@@ -122,7 +122,8 @@ impl Rival {
     }
 }
 
-/// Two readings differ, and the run does not tell which one is right.
+/// raftlab may read a variable from the wrong field. The fact names that field.
+#[derive(Clone, Debug)]
 pub(in crate::golang) struct Doubt {
     pub(in crate::golang) variables: Variables,
     pub(in crate::golang) fact: Fact,

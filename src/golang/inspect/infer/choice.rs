@@ -113,11 +113,22 @@ pub(super) fn choose<'a, T>(
 ) -> Result<Found<T>, Unknown> {
     let fields: Vec<&Field> = fields.into_iter().collect();
     let mut candidates: Vec<Candidate<'_, T>> = fields.iter().filter_map(|field| candidate(field)).collect();
+    // A bug can explain why a field with the paper's name misses some observations. But if another field fits them all, and
+    // has a fitting name or is less deeply nested, then the first field is something else, such as the term of an entry.
+    let depth = |field: &Field| field.key.matches('.').count();
+    let followers = candidates.iter().filter(|one| one.fit == Fit::Follows && !one.field.is_inert);
+    let followers = Vec::from_iter(followers.map(|one| (one.field, one.score)));
+    let is_outdone = |one: &Candidate<'_, T>| {
+        followers.iter().any(|&(other, score)| {
+            let is_nearer = depth(other) < depth(one.field) && !pattern.excludes(other);
+            score > one.score && (pattern.rank(other).is_some() || is_nearer)
+        })
+    };
     // Lower is better.
     let order = |one: &Candidate<'_, T>| {
         let rank = pattern.rank(one.field);
         let class = match (rank, one.fit) {
-            (Some(0), Fit::Follows | Fit::Plausible) => 0,
+            (Some(0), Fit::Follows | Fit::Plausible) if !is_outdone(one) => 0,
             (Some(_), Fit::Follows) => 1,
             (None, Fit::Follows) => 2,
             (Some(_), Fit::Plausible) => 3,
@@ -130,7 +141,7 @@ pub(super) fn choose<'a, T>(
             rank.is_none() && pattern.excludes(one.field),
             std::cmp::Reverse((one.fit, one.score)),
             rank,
-            one.field.key.matches('.').count(),
+            depth(one.field),
         ))
     };
     // An unfinished receiver ignores fields of its messages, so an inert one can be the only candidate.
@@ -164,7 +175,7 @@ pub(super) fn choose<'a, T>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::golang::inspect::names::COMMIT_INDEX;
+    use crate::golang::inspect::names::{COMMIT_INDEX, TERM};
 
     fn chosen(candidates: &[(&str, Option<Fit>)]) -> Result<String, Unknown> {
         let fields: Vec<Field> = candidates.iter().map(|(name, _)| Field::of(&format!("Raft.{name} int8"))).collect();
@@ -181,6 +192,21 @@ mod tests {
         assert_eq!(chosen(&[("commitIndex", None), ("x", follows)]).as_deref(), Ok("x"));
         assert_eq!(chosen(&[("commitIndex", plausible), ("x", follows)]).as_deref(), Ok("commitIndex"));
         assert_eq!(chosen(&[("committed", follows), ("x", follows)]).as_deref(), Ok("committed"));
+    }
+
+    #[test]
+    fn field_that_always_fits_beats_one_that_only_has_the_name() {
+        let chosen = |names: [&str; 2]| {
+            let fields = names.map(|name| Field::of(&format!("Args.{name} int8")));
+            let candidate = |field| {
+                let (fit, score) = if field == &fields[0] { (Fit::Plausible, 5) } else { (Fit::Follows, 9) };
+                Some(Candidate { field, fit, score, value: () })
+            };
+            choose(&TERM, &fields, candidate, |_, _| false).map(|found| found.field).unwrap_or_default()
+        };
+        assert_eq!(chosen(["Before/Entry.Term", "LeaderTerm"]), "LeaderTerm");
+        assert_eq!(chosen(["Before/Entry.Term", "Epoch"]), "Epoch");
+        assert_eq!(chosen(["Term", "PrevLogTerm"]), "Term", "its sender can have a bug");
     }
 
     #[test]

@@ -34,7 +34,7 @@ use super::fields::{Field, Kind};
 use super::record::{Record, Step};
 use super::rivals::Reading;
 use super::state::{Layout, State, Whereabouts};
-use super::{Glass, Mapping, Messages, Unknown};
+use super::{Doubt, Glass, Mapping, Messages, Unknown};
 use crate::base::ServerId;
 use crate::trace::Variables;
 
@@ -45,6 +45,7 @@ struct Inference<'a> {
     fields: &'a [Field],
     mappings: Vec<Mapping>,
     unconfirmed: Variables,
+    guesses: Vec<Doubt>,
     /// Those that have only lost by their names.
     readings: Vec<Reading>,
 }
@@ -66,6 +67,7 @@ pub(in crate::golang) fn infer(record: &Record) -> Glass {
         fields: record.catalogue.fields(0),
         mappings: vec![],
         unconfirmed: Variables::NONE,
+        guesses: vec![],
         readings: vec![],
     };
     let elections = inference.elections();
@@ -75,7 +77,7 @@ pub(in crate::golang) fn infer(record: &Record) -> Glass {
     let messages = Messages(inference.messages(&seen, layout.as_ref()));
     let saved = layout.as_ref().and_then(|layout| inference.saved(layout));
     let handlers = record.catalogue.handlers.keys().cloned().collect();
-    Glass { layout, rivals, messages, handlers, saved, mappings: inference.mappings }
+    Glass { layout, rivals, messages, handlers, saved, mappings: inference.mappings, guesses: inference.guesses }
 }
 
 impl<'a> Inference<'a> {

@@ -4,6 +4,8 @@
 
 use super::Inference;
 use super::choice::Found;
+use crate::fact::internal::Fact;
+use crate::golang::inspect::Doubt;
 use crate::golang::inspect::Unknown;
 use crate::golang::inspect::fields::Field;
 use crate::golang::inspect::names::Pattern;
@@ -27,12 +29,16 @@ impl Inference<'_> {
         let best = named.iter().map(|(rank, ..)| *rank).min();
         named.retain(|(rank, ..)| Some(*rank) == best);
         let Ok([(_, field, value)]) = <[_; 1]>::try_from(named) else { return found };
-        Ok(self.doubt(Found::new(value, field.name.clone()), variable))
+        Ok(self.doubt(Found::new(value, field.name.clone()), pattern, variable))
     }
 
     /// Notes that only its name speaks for a field.
-    pub(super) fn doubt<T>(&mut self, found: Found<T>, variable: Variables) -> Found<T> {
-        self.unconfirmed = self.unconfirmed.and(variable);
+    pub(super) fn doubt<T>(&mut self, found: Found<T>, pattern: &Pattern, variables: Variables) -> Found<T> {
+        self.unconfirmed = self.unconfirmed.and(variables);
+        if let Some(Field { name, setting, .. }) = self.fields.iter().find(|field| field.name == found.field).cloned() {
+            let fact = Fact::GuessedField { variable: pattern.name.to_owned(), field: name, setting };
+            self.guesses.push(Doubt { variables, fact });
+        }
         found.with(|_| Some("by its name; unconfirmed, so it only causes warnings".to_owned()))
     }
 }

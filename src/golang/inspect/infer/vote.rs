@@ -52,7 +52,7 @@ impl<'a> Inference<'a> {
             // One bug spoils either the votes of candidates or those of followers.
             let is_confirmed =
                 if is_reused { has_role && given.is_always() } else { own.is_usually() || given.is_always() };
-            if is_confirmed { found.with(remark) } else { self.doubt(found, Variables::VOTE) }
+            if is_confirmed { found.with(remark) } else { self.doubt(found, &VOTED_FOR, Variables::VOTE) }
         });
         self.note_rivals(&found, Reading::Vote);
         self.note("votedFor", found, true)
