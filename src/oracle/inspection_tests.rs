@@ -152,6 +152,16 @@ fn rules_see_again_after_a_hidden_change() {
 }
 
 #[test]
+fn rules_about_logs_see_again_after_a_hidden_victory() {
+    let mut history = History::new(All::default(), 3);
+    first_leader(&mut history);
+    history.at(410).event(&Event::Obscured { server: life(1) });
+    history.event(&Event::StateChanged { server: life(1), term: 2, is_leader: true });
+    history.at(415).seen_as(1, leader(2).base(2, 1).commit(2)).legal();
+    assert_eq!(count(&history, "commit rule", 500).blind_us, 5_000);
+}
+
+#[test]
 fn only_rules_about_logs_stay_blind_after_a_hidden_leader_has_crashed() {
     let mut history = History::new(All::default(), 3);
     first_leader(&mut history);

@@ -113,6 +113,12 @@ impl State {
         (self.inspection.current_term, self.role.and_then(|[_, leader]| leader))
     }
 
+    /// Returns whether the variables of the paper are the same in another state.
+    pub(in crate::golang) fn has_variables_of(&self, other: &State) -> bool {
+        (self.inspection, self.base, &self.terms, &self.progress)
+            == (other.inspection, other.base, &other.terms, &other.progress)
+    }
+
     pub(in crate::golang) fn was_read(&self) -> bool {
         self.role.is_some()
     }

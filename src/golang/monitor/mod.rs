@@ -178,11 +178,10 @@ impl Monitor {
         }
     }
 
-    /// Returns whether one of the student's goroutines waits to send on a channel.
-    pub(super) fn has_waiting_sender(&self) -> bool {
-        self.goroutines
-            .values()
-            .any(|goroutine| goroutine.wait.operation == goroutine::Operation::Send && goroutine.wait.line != 0)
+    /// Returns since when the most recent of the student's goroutines waits to send on a channel, if any does.
+    pub(super) fn last_waiting_send(&self) -> Option<Instant> {
+        let waits = self.goroutines.values().map(|goroutine| goroutine.wait);
+        waits.filter(|wait| wait.operation == goroutine::Operation::Send && wait.line != 0).map(|wait| wait.since).max()
     }
 
     /// Returns where the goroutines of clerks and handlers wait, if there is a journal.

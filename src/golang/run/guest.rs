@@ -64,9 +64,7 @@ pub(in crate::golang) struct Mailbox {
     pub(super) has_snapshot: bool,
     /// Those that the rules have not heard of yet.
     pub(super) doubts: Vec<Doubt>,
-    /// The snapshots of leaders that it has not answered yet.
-    pub(super) open_snapshots: Vec<u32>,
-    /// The last of them, answered or not.
+    /// The last snapshot that a leader has sent, answered or not.
     pub(super) offered_snapshot: Facts,
     pub(super) questions: Questions,
     /// Only in the calibration run.
@@ -117,14 +115,13 @@ impl Mailbox {
             frames: VecDeque::new(),
             told: None,
             allowance: 0,
+            doubts: glass.guesses.clone(),
             glass,
             whereabouts,
             state: State::default(),
             may_have_new_entries: false,
             has_snapshot: false,
-            doubts: Vec::new(),
             questions: Questions::default(),
-            open_snapshots: Vec::new(),
             offered_snapshot: Facts::default(),
             recorder: None,
             stacks: String::new(),

@@ -4,7 +4,7 @@ use super::frame::{Call, Deed};
 use super::guest::Mailbox;
 use crate::api::{ApplyMsg, Started};
 use crate::golang::inspect::{Evidence, Facts, Place, settle};
-use crate::trace::{Inspection, Role, RpcKind};
+use crate::trace::{Role, RpcKind};
 
 impl Mailbox {
     /// Reads the message that `host.Message` describes at an address. `request` is the number of a request to this server.
@@ -31,7 +31,6 @@ impl Mailbox {
     }
 
     pub(super) fn answers(&mut self, memory: &[u8], request: u32, message: u32) -> Facts {
-        self.open_snapshots.retain(|open| *open != request);
         let Some((facts, place)) = self.read(memory, message, true, Some(request)) else { return Facts::default() };
         if let Some((journal, goroutine)) = self.monitor.journal_of(memory) {
             journal.waits.answered(request);
@@ -53,7 +52,6 @@ impl Mailbox {
             self.questions.heard(facts.term());
         }
         if facts.kind() == RpcKind::InstallSnapshot && !is_reply {
-            self.open_snapshots.push(id);
             self.offered_snapshot = facts;
         }
         self.may_have_new_entries |= facts.has_entries();
@@ -85,6 +83,11 @@ impl Mailbox {
         self.pass_path();
         let Some(layout) = &self.glass.layout else { return };
         let is_first = !self.state.was_read();
+        let is_locked =
+            self.monitor.is_raft_locked().then_some(true).or(layout.is_locked(memory, self.whereabouts.root));
+        // Without a mutex, the goroutine that owns the state can only stop halfway at a channel.
+        let last_send = if is_locked.is_none() { self.monitor.last_waiting_send() } else { None };
+        let before = (is_locked == Some(true) || last_send.is_some()).then(|| self.state.clone());
         layout.read(memory, &self.whereabouts, std::mem::take(&mut self.may_have_new_entries), &mut self.state);
         // Without a field for the role, only its requests show that a server has not restored its term, but begun it.
         let asks_for_votes =
@@ -99,9 +102,13 @@ impl Mailbox {
         let is_on_time =
             self.monitor.stalls.since.is_none() && self.clock.drift.read(self.clock.time) == self.clock.time;
         self.state.deadline = layout.deadline(memory, self.whereabouts.root, self.date).filter(|_| is_on_time);
-        let is_held = self.monitor.is_raft_locked()
-            || layout.is_locked(memory, self.whereabouts.root).unwrap_or_else(|| self.monitor.has_waiting_sender());
-        self.state.is_torn = is_held && (self.state.is_torn || self.looks_unfinished());
+        // raftlab cannot know whether the holder of the lock has more to change. A delivery can also come before its change.
+        self.state.is_torn = before.is_some_and(|before| {
+            let has_delivered = self.deeds.iter().any(|deed| matches!(deed, Deed::Applied(_)));
+            let has_begun_update = has_delivered || !self.state.has_variables_of(&before);
+            let has_stopped_now = last_send.is_none_or(|since| since >= self.monitor.now);
+            if has_begun_update { has_stopped_now } else { before.is_torn }
+        });
         if !self.state.is_torn && self.whereabouts.root != 0 {
             let evidence = || Evidence {
                 has_snapshot: self.has_snapshot,
@@ -110,21 +117,6 @@ impl Mailbox {
             };
             self.doubts.extend(settle(&mut self.glass, memory, &self.whereabouts, &mut self.state, evidence));
         }
-    }
-
-    /// Returns whether a goroutine that waits with the lock may be in the middle of a change. Most of them only wait for the
-    /// service, after they have changed everything.
-    fn looks_unfinished(&self) -> bool {
-        let Inspection { commit_index, last_index, last_applied, .. } = self.state.inspection;
-        let is_early = |deed: &Deed| match deed {
-            Deed::Applied(ApplyMsg::Command { index, .. }) => *index > commit_index,
-            Deed::Applied(ApplyMsg::Snapshot { index, .. }) => *index != self.state.inspection.base_index,
-            _ => false,
-        };
-        !self.open_snapshots.is_empty()
-            || last_applied > commit_index
-            || commit_index > last_index
-            || self.deeds.iter().any(is_early)
     }
 
     /// Adds the changes of the service's fields to the actions, if somebody wants to know them.

@@ -3,8 +3,8 @@
 //! A server is *hidden* while it acts without showing its state, for example in the middle of a change. Then it cannot be
 //! compared with the others, and all rules about state are blind. They see again after its next inspection.
 //!
-//! Most rules about logs also need all that leaders have appended and committed. If a hidden server crashes, or begins or
-//! ends to lead, some of this can be lost. These rules then stay blind.
+//! Most rules about logs also need all that leaders have appended and committed. If a hidden server crashes or stops
+//! leading, some of this can be lost. These rules then stay blind.
 
 use std::time::Duration;
 
@@ -26,7 +26,7 @@ pub(in crate::oracle) struct Sight {
 
 #[derive(Clone, Copy, Debug)]
 struct Hidden {
-    /// The term that it led when it was last seen.
+    /// The term that it is last known to have led.
     led: Option<Term>,
 }
 
@@ -70,7 +70,13 @@ impl Sight {
     /// Notes which term a server leads, if any.
     #[inline]
     pub(in crate::oracle) fn leads(&mut self, at: Instant, server: ServerId, term: Option<Term>) {
-        if self.is_blind() && self.hidden.of(server).is_some_and(|hidden| hidden.led != term) {
+        if !self.is_blind() {
+            return;
+        }
+        let Some(hidden) = self.hidden.of(server) else { return };
+        // A new leader still has its whole log at its next inspection, so only the end of a leadership loses anything.
+        let earlier = std::mem::replace(&mut hidden.led, term);
+        if earlier.is_some() && earlier != term {
             self.lose(at, Variables::LOG);
         }
     }
