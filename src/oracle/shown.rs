@@ -30,6 +30,11 @@ pub(crate) struct Shown {
     pub(crate) lacks_snapshots: bool,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) lacks_restarts: bool,
+    /// Whether it is known that no server has sent any request, or any reply.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    lacks_requests: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    lacks_replies: bool,
     /// The variables that the inspections did not contain.
     #[serde(default, skip_serializing_if = "Variables::is_empty")]
     unknown: Variables,
@@ -38,7 +43,14 @@ pub(crate) struct Shown {
 impl Shown {
     /// The initial value for a run with rules: the implementation has shown nothing yet.
     pub(super) fn watched() -> Shown {
-        Shown { watched: true, lacks_snapshots: true, lacks_restarts: true, ..Shown::default() }
+        Shown {
+            watched: true,
+            lacks_snapshots: true,
+            lacks_restarts: true,
+            lacks_requests: true,
+            lacks_replies: true,
+            ..Shown::default()
+        }
     }
 
     /// The value for a run with rules and without a Raft.
@@ -49,8 +61,14 @@ impl Shown {
     #[inline]
     pub(super) fn observe(&mut self, event: &Event<'_>) {
         match event {
-            Event::RequestSent { description, .. } => self.requests |= **description != Description::Other,
-            Event::ReplySent { description, .. } => self.replies |= **description != ReplyDescription::Other,
+            Event::RequestSent { description, .. } => {
+                self.requests |= **description != Description::Other;
+                self.lacks_requests = false;
+            }
+            Event::ReplySent { description, .. } => {
+                self.replies |= **description != ReplyDescription::Other;
+                self.lacks_replies = false;
+            }
             Event::Inspected { .. } => self.inspection = true,
             Event::SavedInspected { .. } => self.saved = true,
             Event::Unread { variables, .. } => self.unknown = self.unknown.and(*variables),
@@ -89,6 +107,8 @@ impl Shown {
             lacks_raft: all_lack(|one| one.lacks_raft),
             lacks_snapshots: all_lack(|one| one.lacks_snapshots),
             lacks_restarts: all_lack(|one| one.lacks_restarts),
+            lacks_requests: all_lack(|one| one.lacks_requests),
+            lacks_replies: all_lack(|one| one.lacks_replies),
             unknown: match (self.inspection, other.inspection) {
                 // Only a run with a leader reveals what a library leaves out.
                 (true, true) if !profile.declares_steps => self.unknown.among(other.unknown),
@@ -109,6 +129,11 @@ impl Shown {
     /// Whether there was a Raft whose variables the rules could not read.
     pub(crate) fn lacks_state(self) -> bool {
         self.watched && !self.lacks_raft && !self.inspection
+    }
+
+    /// Whether it is known that no server has answered another one.
+    pub(crate) fn is_silent(self) -> bool {
+        self.lacks_replies && !self.replies && !self.lacks_raft
     }
 
     /// Whether any rule was checked at all.
@@ -148,8 +173,12 @@ impl Shown {
         let unknown = self.unknown.among(reads).names();
         // A library describes all of its messages, but a single server sends none.
         let is_alone = profile.declares_steps && self.inspection && !self.requests;
+        // Without a message, it is unknown whether the solution can describe one.
+        let is_silent = rule.needs != Needs::Shards && self.is_silent();
+        let silence =
+            if is_alone || self.lacks_requests { "messages between servers" } else { "replies between servers" };
         self.lacks(rule.needs, terms)
-            .map(|lack| if is_alone { "messages between servers" } else { lack })
+            .map(|lack| if is_alone || is_silent { silence } else { lack })
             .map(str::to_owned)
             .or_else(|| (!unknown.is_empty()).then(|| unknown.join(" and ")))
     }

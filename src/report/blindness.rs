@@ -3,11 +3,17 @@
 use std::collections::BTreeMap;
 
 use super::units::{count, percent};
-use crate::oracle::RuleSet;
+use crate::oracle::{Rule, RuleSet, Subject, rule_named};
 use crate::runner::internal::Summary;
 
 /// Maximum number of partly blind rules that a line names.
 const NAMED: usize = 6;
+
+/// Maximum number of kinds of bugs that a sentence names.
+const KINDS: usize = 5;
+
+const VOTES: &str = "vote uniqueness";
+const DURABILITY: &str = "durable before visible";
 
 /// Returns one line for each reason why rules were blind, always or in part.
 pub(crate) fn blind_rules(summary: &Summary, chosen: RuleSet) -> Vec<String> {
@@ -24,15 +30,52 @@ pub(crate) fn blind_rules(summary: &Summary, chosen: RuleSet) -> Vec<String> {
     lines
 }
 
-/// Returns those of these lines that are about rules which have judged something.
+/// Returns what a rule that has judged something could not read. Some of its checks were off for all runs.
+pub(super) fn unread_by(summary: &Summary, rule: &Rule) -> Vec<&'static str> {
+    if summary.judged.of(rule.name).is_none_or(|count| count.judged == 0) {
+        return Vec::new();
+    }
+    let has_commands = summary.tests.iter().any(|test| test.ops > 0);
+    let mut unread = summary.shown.unchecked_by(rule, has_commands);
+    // Whether a vote was saved in time can only be checked if the reply shows that vote.
+    let lacks_votes = rule_named(VOTES).is_some_and(|votes| summary.lack_of(&votes).is_some());
+    unread.extend((rule.name == DURABILITY && lacks_votes).then_some("whether a reply grants a vote"));
+    unread
+}
+
+/// Returns the kinds of bugs that these rules look for, such as `elections or saved state`.
+pub(super) fn kinds_of_bugs(rules: &[Rule]) -> Option<String> {
+    let kinds = [
+        (Subject::Elections, "elections"),
+        (Subject::Log, "log replication"),
+        (Subject::Commits, "commits"),
+        (Subject::Persistence, "saving the state"),
+        (Subject::Snapshots, "snapshots"),
+        (Subject::Applying, "applying entries"),
+        (Subject::Service, "the service"),
+        (Subject::Progress, "liveness"),
+        (Subject::Traffic, "the number of messages"),
+        (Subject::Sizes, "the size of the saved state"),
+        (Subject::Goroutines, "the use of goroutines"),
+        (Subject::Gob, "the use of gob"),
+    ];
+    let is_meant = |(subject, _): &(Subject, &str)| rules.iter().any(|rule| rule.properties().is_about(*subject));
+    let mut names = Vec::from_iter(kinds.into_iter().filter(is_meant).map(|(_, name)| name));
+    if names.len() > KINDS {
+        return Some(format!("{}, and more", names[..KINDS].join(", ")));
+    }
+    let last = names.pop()?;
+    Some(if names.is_empty() { last.to_owned() } else { format!("{} or {last}", names.join(", ")) })
+}
+
+/// Returns the lines of [`blind_rules`] that are about rules which have judged something.
 pub(super) fn partly_blind_rules(summary: &Summary, chosen: RuleSet) -> Vec<String> {
     let mut lines = Vec::new();
-    let has_commands = summary.tests.iter().any(|test| test.ops > 0);
     let mut shares: BTreeMap<String, Vec<(&str, f64)>> = BTreeMap::new();
     for rule in chosen.iter().filter(|rule| summary.judged.of(rule.name).is_some_and(|count| count.judged > 0)) {
-        let unchecked = summary.shown.unchecked_by(&rule, has_commands);
-        if !unchecked.is_empty() {
-            lines.push(format!("{} was partly blind: raftlab cannot read {}", rule.name, unchecked.join(" and ")));
+        let unread = unread_by(summary, &rule);
+        if !unread.is_empty() {
+            lines.push(format!("{} was partly blind: raftlab cannot read {}", rule.name, unread.join(" and ")));
         }
         if let Some(share) = summary.blind_share(&rule) {
             let reason = match summary.known_lack(&rule) {

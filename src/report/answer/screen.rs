@@ -21,7 +21,7 @@ use crate::diagnosis::Problem;
 use crate::fact::Terms;
 use crate::memory::Changed;
 use crate::oracle::{Needs, rules};
-use crate::report::blindness::partly_blind_rules;
+use crate::report::blindness::{kinds_of_bugs, partly_blind_rules, unread_by};
 use crate::report::fixes::{changes_since_last_check, first_names};
 use crate::report::headline::full_name;
 use crate::report::list::{self, Repeat};
@@ -177,14 +177,26 @@ impl Answer<'_> {
         let blind = summary.not_watched().filter(|rule| chosen.has(rule.name) && rule.properties().first_part <= stage);
         // No service in Go can do anything about that.
         let blind = blind.filter(|rule| rule.needs != Needs::Shards || summary.terms == Terms::Rust);
-        let what = match (blind.count() as u64, off as u64) {
+        let mut limited = Vec::from_iter(blind);
+        let what = match (limited.len() as u64, off as u64) {
             (0, 0) if partly_blind_rules(summary, chosen).is_empty() => return None,
             (0, 0) => "Some rules could only check a part of the runs".to_owned(),
             (0, off) => format!("--rules has turned off {}", count(off, "rule")),
+            (blind, 0) if summary.shown.is_silent() => {
+                return Some(format!(
+                    "{} had nothing to check, because no server answered a request.",
+                    count(blind, "rule")
+                ));
+            }
             (blind, 0) => format!("{} could not check your code", count(blind, "rule")),
             (blind, off) => format!("{} did not check your code", count(blind + off, "rule")),
         };
-        Some(format!("{what}; --verbose has details."))
+        limited.extend(chosen.iter().filter(|rule| !unread_by(summary, rule).is_empty()));
+        if limited.is_empty() {
+            limited.extend(chosen.iter().filter(|rule| off == 0 && summary.blind_share(rule).is_some()));
+        }
+        let missed = kinds_of_bugs(&limited).map(|kinds| format!(", so raftlab can miss bugs in {kinds}"));
+        Some(format!("{what}{}; --verbose has details.", missed.unwrap_or_default()))
     }
 
     /// Answers the first two questions.
