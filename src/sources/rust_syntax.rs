@@ -76,11 +76,15 @@ impl Reader {
     }
 
     fn in_course(&self, signature: &Signature) -> &'static str {
-        let is_boot = |parameter: &FnArg| matches!(parameter, FnArg::Typed(typed) if matches!(&*typed.ty, syn::Type::Path(own) if ends_with_any(&own.path, "Boot")));
+        let takes = |names: &str| {
+            let is_named = |kind: &syn::Type| matches!(kind, syn::Type::Path(own) if ends_with_any(&own.path, names));
+            signature.inputs.iter().any(|parameter| matches!(parameter, FnArg::Typed(typed) if is_named(&typed.ty)))
+        };
         match signature.ident.to_string().as_str() {
             "start" if self.implements_raft => "Start",
             "snapshot" if self.implements_raft => "Snapshot",
-            _ if signature.inputs.iter().any(is_boot) => "Make",
+            _ if takes("Boot") => "Make",
+            _ if takes("ClerkBoot ShardClerkBoot") => "MakeClerk",
             _ => "",
         }
     }

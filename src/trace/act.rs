@@ -167,6 +167,9 @@ impl FieldChange {
     /// Maximum number of characters of a text.
     pub(crate) const TEXT: usize = 60;
 
+    /// The end of the path if a write to a map in Rust has an unknown key or value.
+    pub(crate) const UNREADABLE: &str = "[?]";
+
     /// Returns the `value` of a field that holds this text.
     pub(crate) fn text(text: &str) -> String {
         format!("{:?}", crate::base::shortened(text, FieldChange::TEXT))

@@ -141,7 +141,27 @@ impl Interfaces {
             self.bytes += snapshot.len();
             self.snapshots.insert(content.clone(), snapshot.into());
         }
-        self.pass(at, server, Passage::Snapshot { index, content, is_saved });
+        if !is_saved || !self.correct_start(server, index) {
+            self.pass(at, server, Passage::Snapshot { index, content, is_saved });
+        }
+    }
+
+    /// Equal snapshots can have several indices, so the tester corrects the index of a saved one when Raft first delivers
+    /// something. That is no second snapshot for the service to restore. Returns false if there is nothing to correct.
+    fn correct_start(&mut self, server: Incarnation, corrected: Index) -> bool {
+        let Some(life) = self.lives.get_mut(&server) else { return false };
+        let mut is_corrected = false;
+        for (_, passage) in &mut life.passages {
+            match passage {
+                Passage::Snapshot { index, is_saved: true, .. } => (*index, is_corrected) = (corrected, true),
+                Passage::Call(position) if is_corrected => self.calls[*position].index = corrected,
+                _ => {}
+            }
+        }
+        if is_corrected {
+            life.index = corrected;
+        }
+        is_corrected
     }
 
     fn crossed(&mut self, at: Instant, server: Option<Incarnation>, crossing: &Crossing) {

@@ -2,10 +2,14 @@
 
 use std::collections::BTreeSet;
 use std::fmt;
+use std::sync::LazyLock;
+
+use regex::Regex;
 
 use super::operations::{Operation, Operations, Reply};
 use crate::base::shortened;
 use crate::cluster::{Factory, MessageField};
+use crate::fact::Terms;
 use crate::trace::FieldValue;
 
 /// Maximum number of characters that are shown.
@@ -13,6 +17,10 @@ const SHOWN: usize = 110;
 
 /// The course's skeleton has these constants for an operation that has been executed.
 const SUCCESSES: [&str; 2] = ["OK", "ErrNoKey"];
+
+/// A quoted text, or a word with the sign that follows it.
+static DEBUG_TOKEN: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r#""(?:[^"\\]|\\.)*"|-?\w+(?::|\(| \{)?"#).expect("it is valid"));
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Message {
@@ -29,6 +37,12 @@ pub(super) fn shown(content: &dyn fmt::Debug) -> String {
     shortened(&format!("{content:?}"), SHOWN).into_owned()
 }
 
+/// Returns whether encoded data contain a text, or none if a search cannot tell.
+pub(super) fn contains_text(data: &[u8], text: &str) -> Option<bool> {
+    let word = text.trim_matches('"').split('…').next().filter(|word| word.len() >= 4 && !word.contains('\\'))?;
+    Some(data.windows(word.len()).any(|window| window == word.as_bytes()))
+}
+
 impl Message {
     /// A message that cannot be decoded counts as a single text.
     pub(super) fn of(content: &dyn fmt::Debug, bytes: &[u8], factory: &dyn Factory) -> Message {
@@ -37,6 +51,24 @@ impl Message {
         let fields = factory.fields_of(bytes).unwrap_or_else(whole);
         let has_state = fields.iter().any(|field| matches!(field.value, FieldValue::Bytes { .. }));
         Message { fields, text, bytes: if has_state { bytes.into() } else { Box::default() } }
+    }
+
+    /// The encoding of a request in Rust does not describe its fields, but its `Debug` text shows their values.
+    pub(super) fn of_request(content: &dyn fmt::Debug, bytes: &[u8], factory: &dyn Factory) -> Message {
+        let message = Message::of(content, bytes, factory);
+        if factory.terms() != Terms::Rust {
+            return message;
+        }
+        let text = format!("{content:?}");
+        // The names of types and fields come before a bracket or a colon.
+        let values =
+            DEBUG_TOKEN.find_iter(&text).map(|token| token.as_str()).filter(|token| !token.ends_with([':', '(', '{']));
+        let field = |(position, token): (usize, &str)| MessageField {
+            path: vec![position],
+            name: "value".into(),
+            value: FieldValue::text(token.trim_matches('"')),
+        };
+        Message { fields: values.enumerate().map(field).collect(), ..message }
     }
 
     #[cfg(test)]

@@ -13,6 +13,7 @@
 //! | `results` | Chooses what explains a finding |
 //! | `writes`, `write_faults` | Up to 2024: the first write that has gone wrong, and its lines |
 //! | `reads` | Up to 2024: where a read has lost its value |
+//! | `restored` | In Rust: the snapshot that has lost a write |
 //! | `transfers` | Up to 2024: the requests between the groups |
 //! | `snapshots` | Snapshots that are not taken, not complete, or not restored |
 
@@ -26,6 +27,7 @@ mod open_call;
 mod operations;
 mod paths;
 mod reads;
+mod restored;
 mod results;
 mod snapshots;
 #[cfg(test)]

@@ -251,7 +251,7 @@ impl Operations {
                 let position = self.open.get(&call.from).copied().or_else(|| self.begin_without_call(at, call.from))?;
                 let requests = &mut self.all[position].requests;
                 self.calls.insert((call.to, call.number), (position, requests.len()));
-                let arguments = Message::of(args, bytes, &*self.factory);
+                let arguments = Message::of_request(args, bytes, &*self.factory);
                 requests.push(Request { call, sent: at, arguments, entries: vec![], arrived: at, reply: None });
             }
             ClientMessage::Answered { server, reply, bytes } => {

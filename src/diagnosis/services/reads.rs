@@ -42,7 +42,7 @@ impl<'a> Explainer<'a> {
         let [new, old] = [server, owner].map(|life| record.name(&[life.server]));
         let found = Diagnosis::missed(
             Duty::MoveShard,
-            format!("{new} answered {}, but had never got this key from {old}", named(read)),
+            format!("{new} answered {}, but raftlab saw no field take this key from {old}", named(read)),
         );
         let element = format!("[{}]", shard_of(&read.key));
         let is_of_shard = |change: &&Change| {

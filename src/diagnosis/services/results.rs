@@ -116,6 +116,15 @@ impl<'a> Explainer<'a> {
         if let Some(difference) = difference.filter(explains) {
             return Some(self.different_replicas(&difference));
         }
+        let read = operation.filter(|read| read.name == "Get");
+        if broken.is_none()
+            && let Some(found) = history
+                .as_ref()
+                .zip(read)
+                .and_then(|(history, read)| self.lost_through_snapshot(finding, history, read))
+        {
+            return Some(found);
+        }
         if let Some((history, (at, write, broken))) = history.as_ref().zip(broken) {
             return Some(self.broken_write(history, at, write, broken));
         }
@@ -124,7 +133,7 @@ impl<'a> Explainer<'a> {
         }
         self.stored_configuration(&finding.evidence, at)
             .map(|line| Diagnosis::at(&[line]))
-            .or_else(|| self.follow_read(history.as_ref()?, operation.filter(|read| read.name == "Get")?))
+            .or_else(|| self.follow_read(history.as_ref()?, read?))
     }
 
     /// Returns the last operation that the evidence names, or the one that has just returned, or else a write of its key.

@@ -41,7 +41,7 @@ impl<'a> Explainer<'a> {
             WriteFault::EarlyReply(request, reply) => self.early_reply(operation, request, reply),
             WriteFault::Skipped(execution) => self.skipped(history, operation, execution),
             WriteFault::OtherKind(execution, before) => self.other_kind(operation, execution, before),
-            WriteFault::Twice(executions) => self.twice(operation, executions),
+            WriteFault::Twice(executions) => self.twice(history, operation, executions),
         }
     }
 
@@ -66,12 +66,20 @@ impl<'a> Explainer<'a> {
             named(operation),
             named(twin)
         );
-        let constructor = self.declared_in_clerk("MakeClerk", "this function made both clerks");
+        let sender = self.at_sender(request, "the clerk sent the later request here");
+        let says = "this function made both clerks";
+        let constructor = self.declared_in_clerk("MakeClerk", says).or_else(|| {
+            // A crate has one such function for each of its services.
+            let mut functions =
+                self.listing.functions().filter(|(file, _)| sender.as_ref().is_some_and(|own| own.file == *file));
+            let (file, function) = functions.find(|(_, function)| function.in_course == "MakeClerk")?;
+            self.at_place(&SourcePlace::new(file, function.first), None, says)
+        });
         Diagnosis::missed(Duty::NumberOperations, sentence)
             .note(twin.tries().next().map(|earlier| format!("earlier   {}", earlier.arguments)))
             .note(format!("this one  {}", request.arguments))
             .line(constructor.filter(|_| twin.client != operation.client))
-            .line(self.at_sender(request, "the clerk sent the later request here"))
+            .line(sender)
     }
 
     fn early_reply(&self, operation: &Operation, request: &Request, reply: &Reply) -> Diagnosis {
@@ -166,7 +174,7 @@ impl<'a> Explainer<'a> {
         ))
     }
 
-    fn twice(&self, write: &Operation, [first, second]: [Execution<'a>; 2]) -> Diagnosis {
+    fn twice(&self, history: &KeyHistory<'a>, write: &Operation, [first, second]: [Execution<'a>; 2]) -> Diagnosis {
         let [one, other] =
             [first, second].map(|execution| format!("by {} at index {}", execution.server, execution.index));
         let [before, after] = [first, second].map(|execution| &execution.request.arguments);
@@ -174,7 +182,12 @@ impl<'a> Explainer<'a> {
         let is_renumbered = before.identity(write) != after.identity(write)
             && self.service.is_some_and(|record| !record.lab.has_groups());
         // No server can recognise a copy that looks like another operation.
-        let duty = if is_renumbered { Duty::NumberOperations } else { Duty::RecogniseCopy };
+        let forgotten = if is_renumbered { None } else { self.forgotten_through_snapshot(history, write, [first, second]) };
+        let duty = match (is_renumbered, &forgotten) {
+            (true, _) => Duty::NumberOperations,
+            (false, Some(_)) => Duty::KeepState,
+            (false, None) => Duty::RecogniseCopy,
+        };
         let sentence = format!("{} was executed twice: {one}, and {other}", named(write));
         let mut found = Diagnosis::missed(duty, sentence.clone()).on(second.server.server);
         if is_renumbered {
@@ -182,6 +195,7 @@ impl<'a> Explainer<'a> {
             found =
                 found.line(self.at_sender(second.request, "the clerk sent the same operation with different fields"));
         }
+        found = found.and(forgotten);
         let Some(stored) = first.stored else { return found };
         let is_table = |change: &&Change| {
             change.field.value.is_some() && change.collection().is_some_and(|name| Some(name) != stored.collection())

@@ -1,6 +1,6 @@
 //! Finds the first write that has missed a link of its chain: it is sent, submitted, applied, stored once, and answered.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::ServiceRecord;
 use super::operations::{Entry, Operation, Reply, Request};
@@ -61,6 +61,8 @@ pub(super) struct KeyHistory<'a> {
     by_entry: BTreeMap<(Incarnation, Index), &'a [Change]>,
     /// The index through which the changes of each server are known, entry by entry.
     known: BTreeMap<Incarnation, Index>,
+    /// The writes to the map of the key that raftlab could not read. Any of them can have changed its value.
+    unreadable: Vec<&'a Change>,
 }
 
 impl ServiceRecord {
@@ -98,7 +100,11 @@ impl<'a> KeyHistory<'a> {
         let is_readable = !is_hidden && !is_deferred && !record.paths.has_several_takers;
         let settled = states.settled.iter().filter(|_| is_readable);
         let known = settled.map(|settled| (settled.server, settled.index)).collect();
-        KeyHistory { record, key, changes, by_entry: states.changes_by_entry(), known }
+        let may_be_of_key = |change: &&Change| {
+            change.is_unreadable() && changes.first().is_none_or(|own| own.field.addresses == change.field.addresses)
+        };
+        let unreadable = states.changes.iter().filter(may_be_of_key).collect();
+        KeyHistory { record, key, changes, by_entry: states.changes_by_entry(), known, unreadable }
     }
 
     /// Returns whether it is known what a server has changed for the command at an index.
@@ -106,6 +112,24 @@ impl<'a> KeyHistory<'a> {
         self.known.get(&server).is_some_and(|known| *known >= index)
             && self.record.operations.has_applied(server, index)
             && !self.record.paths.installed.contains(&(server, index))
+            && !self.unreadable.iter().any(|change| (change.server, change.index) == (server, index))
+    }
+
+    /// Returns whether a server has applied a second entry of a write, for any key, and has not stored it again.
+    pub(super) fn has_skipped_a_copy(&self) -> bool {
+        let operations = &self.record.operations;
+        operations.all.iter().filter(|operation| operation.name == "Append").any(|write| {
+            let applied =
+                write.entries().map(|(_, entry)| entry).filter(|entry| operations.first_applied(entry).is_some());
+            let indices = BTreeSet::from_iter(applied.map(|entry| entry.index));
+            indices.into_iter().skip(1).any(|index| {
+                let mut servers = self.known.keys().filter(|server| self.knows(**server, index));
+                servers.any(|server| {
+                    let mut changes = self.by_entry.get(&(*server, index)).copied().unwrap_or_default().iter();
+                    !changes.any(|change| change.server == *server && change.is_of_key(&write.key))
+                })
+            })
+        })
     }
 
     /// Returns the first write that has gone wrong up to an instant, and when it has.
@@ -127,14 +151,22 @@ impl<'a> KeyHistory<'a> {
         let at = operations.first_applied(entry)?;
         let group = operations.group(entry.server.server);
         let replicas = self.known.keys().copied().filter(|server| operations.group(server.server) == group);
-        let server = std::iter::once(entry.server).chain(replicas).find(|server| self.knows(*server, entry.index))?;
-        let changes = self.by_entry.get(&(server, entry.index)).copied().unwrap_or_default();
-        let execution = Execution { request, server, index: entry.index, at, stored: None, changes };
-        Some(Execution { stored: execution.changes().find(|change| change.is_of_key(self.key)), ..execution })
+        let servers = std::iter::once(entry.server).chain(replicas).filter(|server| self.knows(*server, entry.index));
+        let mut executions = servers.map(|server| {
+            let changes = self.by_entry.get(&(server, entry.index)).copied().unwrap_or_default();
+            let execution = Execution { request, server, index: entry.index, at, stored: None, changes };
+            Execution { stored: execution.changes().find(|change| change.is_of_key(self.key)), ..execution }
+        });
+        let own = executions.next()?;
+        // In Rust, nothing else compares the replicas. Only one of them may have forgotten that it had executed a write.
+        let is_enough = self.record.is_in_go || own.stored.is_some();
+        executions.find(|other| !is_enough && other.stored.is_some()).or(Some(own))
     }
 
     fn value_before(&self, execution: Execution<'a>) -> Option<&'a Change> {
-        self.changes.iter().copied().rfind(|change| change.server == execution.server && change.index < execution.index)
+        let is_earlier = |change: &&Change| change.server == execution.server && change.index < execution.index;
+        let last = self.changes.iter().copied().rfind(is_earlier)?;
+        self.unreadable.iter().copied().filter(is_earlier).all(|other| other.index < last.index).then_some(last)
     }
 
     fn break_of(&self, write: &'a Operation, until: Instant) -> Option<(Instant, WriteFault<'a>)> {

@@ -30,6 +30,11 @@ pub(super) enum Write<'a> {
         is_statement: bool,
     },
     WithoutValues(&'a Expr),
+    /// A call such as `map.entry(key)`. A write through its result only shows the value, so a probe reports the key.
+    Lookup {
+        map: &'a Expr,
+        key: &'a Expr,
+    },
 }
 
 /// A piece of code, and the texts before and after it.
@@ -43,11 +48,14 @@ fn is_path_of_fields(expression: &Expr) -> bool {
     }
 }
 
+fn is_lookup(call: &syn::ExprMethodCall) -> bool {
+    call.method == "entry" || call.method == "get_mut"
+}
+
 /// Returns the map in `map.entry(key).or_default()`, so that a change names its key.
 fn map_behind(receiver: &Expr) -> Option<&Expr> {
     let Expr::MethodCall(call) = receiver else { return None };
-    let is_lookup = call.method == "entry" || call.method == "get_mut";
-    if is_lookup && is_path_of_fields(&call.receiver) { Some(&call.receiver) } else { map_behind(&call.receiver) }
+    if is_lookup(call) && is_path_of_fields(&call.receiver) { Some(&call.receiver) } else { map_behind(&call.receiver) }
 }
 
 /// Returns the index in `list[index]` or `list[index].field`.
@@ -70,6 +78,9 @@ impl<'a> Write<'a> {
         }
         let is_field = |target: &Expr| !resolved.meaning(target).path.is_empty();
         let arguments = match expression {
+            Expr::MethodCall(call) if is_lookup(call) && is_field(&call.receiver) && !resolved.is_own(call) => {
+                return call.args.first().map(|key| Write::Lookup { map: &call.receiver, key });
+            }
             Expr::MethodCall(call) if is_changing(call) && is_field(&call.receiver) && !resolved.is_own(call) => {
                 let is_among = |names: &[&str]| names.iter().any(|name| call.method == name);
                 let target = map_behind(&call.receiver).unwrap_or(&call.receiver);
@@ -137,6 +148,11 @@ impl Editor<'_> {
             Write::Around { target, .. } | Write::WithoutValues(target) => {
                 vec![(span, "(".to_owned(), format!(", {}).0", report(self.write_site(target), Phase::Last, "")))]
             }
+            Write::Lookup { map, key } if self.has_values => {
+                let pass = format!("{probe}(pass {} {} ", self.write_site(map), Phase::Index as u8);
+                vec![(key.span(), pass, ")".to_owned())]
+            }
+            Write::Lookup { .. } => Vec::new(),
             Write::Through(targets) => {
                 let (mut wrappers, mut reports) = (Vec::new(), String::new());
                 for target in targets {

@@ -150,6 +150,10 @@ impl Change {
         is_text && self.field.path.contains(&format!("[{key:?}]"))
     }
 
+    pub(crate) fn is_unreadable(&self) -> bool {
+        self.field.path.ends_with(FieldChange::UNREADABLE)
+    }
+
     /// Returns the name of the innermost map or slice, such as `data` for `KVServer.shards[].data[].Value`.
     pub(crate) fn collection(&self) -> Option<&str> {
         self.field.pattern.rsplit('.').find_map(|name| Some(name.split_once('[')?.0))

@@ -25,7 +25,7 @@ fn planted(own: &Crate, patch: &str, test: &str) -> Ended {
 }
 
 /// Returns the function in which a report begins. The compiler's warnings have arrows, too.
-fn first_function(ended: &Ended) -> Option<&str> {
+pub(super) fn first_function(ended: &Ended) -> Option<&str> {
     let mut arrows = ended.stderr.lines().filter(|line| line.trim_start().starts_with("-->"));
     arrows.find_map(|line| line.split_once(", in ")?.1.split(',').next())
 }

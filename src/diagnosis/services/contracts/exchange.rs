@@ -55,12 +55,6 @@ pub(super) fn is_zero(value: &FieldValue) -> bool {
     matches!(value, FieldValue::Number(0) | FieldValue::Bytes { size: 0, .. }) || text_of(value) == Some("\"\"")
 }
 
-/// Returns whether encoded data contain a text, or none if a search cannot tell.
-pub(super) fn contains_text(data: &[u8], text: &str) -> Option<bool> {
-    let word = unquoted(text).split('…').next().filter(|word| word.len() >= 4 && !word.contains('\\'))?;
-    Some(data.windows(word.len()).any(|window| window == word.as_bytes()))
-}
-
 /// Names a call, such as `Put("k", "v", 3)`.
 pub(super) fn shown_call(function: Function, arguments: &[Values]) -> String {
     format!("{function}({})", shown_values(arguments))

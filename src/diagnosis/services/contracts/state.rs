@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::super::interfaces::InterfaceCall;
-use super::exchange::{Exchange, Outcome, contains_text, is_zero, shown_values, text_of};
+use super::super::messages::contains_text;
+use super::exchange::{Exchange, Outcome, is_zero, shown_values, text_of};
 use super::model::{Execution, stored, version_after};
 use super::{Breach, Contracts};
 use crate::base::SourcePlace;

@@ -25,8 +25,15 @@ fn add_leaves(value: &Value, path: &str, leaves: &mut BTreeMap<String, String>) 
     }
 }
 
-/// `name` and `address` are those of the collection. Returns none if the write may have stored a text under an unknown key.
-pub(super) fn changes(name: &str, address: u32, texts: [&str; 2], writer: Writer) -> Option<Vec<FieldChange>> {
+/// Returns the change that stands for a write whose key or value is unknown.
+pub(super) fn unreadable(name: &str, address: u32) -> FieldChange {
+    let (path, pattern) = (format!("{name}{}", FieldChange::UNREADABLE), format!("{name}[]"));
+    FieldChange { path, pattern, value: None, hash: 0, writer: Writer::Applier, addresses: [address; 3] }
+}
+
+/// `name` and `address` are those of the collection. If the `texts` only show one of its values, that has the `key` that was
+/// looked up last. Returns none if the write may have stored a text under an unknown key.
+pub(super) fn changes(name: &str, address: u32, key: Option<&str>, texts: [&str; 2]) -> Option<Vec<FieldChange>> {
     if !texts.into_iter().all(is_whole) {
         return None;
     }
@@ -40,17 +47,16 @@ pub(super) fn changes(name: &str, address: u32, texts: [&str; 2], writer: Writer
     let mut found = Vec::new();
     for (path, text) in set.chain(removed) {
         let quoted = text.and_then(|text| text.strip_prefix('"')?.strip_suffix('"'));
-        if quoted.is_some() && !path.contains('[') {
-            return None;
-        }
+        let lacks_key = quoted.is_some() && !path.contains('[');
+        let path = if lacks_key { format!("{name}[{}]{}", key?, &path[name.len()..]) } else { path.clone() };
         let value = quoted.filter(|text| !text.contains('\\')).map(FieldChange::text).or(text.cloned());
         let hash = FxBuildHasher.hash_one(text);
         found.push(FieldChange {
-            path: path.clone(),
+            path,
             pattern: format!("{name}[]"),
             value,
             hash,
-            writer,
+            writer: Writer::Applier,
             addresses: [address; 3],
         });
     }
@@ -64,14 +70,14 @@ mod tests {
     #[test]
     fn text_needs_its_key() {
         let of = |old, new| {
-            Some(Vec::from_iter(
-                changes("data", 1, [old, new], Writer::Applier)?.into_iter().map(|one| (one.path, one.value)),
-            ))
+            Some(Vec::from_iter(changes("data", 1, None, [old, new])?.into_iter().map(|one| (one.path, one.value))))
         };
         let expected = [(r#"data["a"]"#, Some(r#""xy""#)), (r#"data["b"]"#, None)]
             .map(|(path, value)| (path.to_owned(), value.map(str::to_owned)));
         assert_eq!(of(r#"{"a": "x", "b": "", "c": ""}"#, r#"{"a": "xy", "c": ""}"#), Some(expected.to_vec()));
         assert_eq!(of(r#""x""#, r#""xy""#), None);
         assert_eq!(of("?", "?"), None);
+        let with_key = changes("data", 1, Some(r#""a""#), [r#""x""#, r#""xy""#]).unwrap_or_default();
+        assert_eq!(Vec::from_iter(with_key.into_iter().map(|one| (one.path, one.value))), expected[..1]);
     }
 }

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use super::fields;
 use super::state::{Journal, Task};
 use crate::cluster::{Wait, Waiter};
+use crate::probes::record::debug_text::is_whole;
 use crate::probes::record::follower::{Phase, Running};
 use crate::probes::shown::{Shown, UNKNOWN};
 use crate::probes::table::{Use, site};
-use crate::trace::internal::{Access, ClientMessage, Effect, Event, Stack, Usage, Work};
-use crate::trace::{EntryOrigin, Writer};
+use crate::trace::EntryOrigin;
+use crate::trace::internal::{Access, ClientMessage, Crossing, CrossingKind, Effect, Event, Stack, Usage, Work};
 
 impl Journal {
     /// Returns where the clerks have sent, and where they and their handlers wait.
@@ -49,24 +50,21 @@ impl Journal {
         self.use_collection(running, &stack, Usage::Writes, address);
         let Work::Entry(_) = self.access(running, &stack, Usage::Writes, None).work? else { return None };
         let server = self.server(running.server?);
-        let Some(text) = value.filter(|_| server.read_bytes < fields::BUDGET).map(|value| value.text(fields::LARGEST))
-        else {
-            server.has_unknown_change = true;
-            return None;
-        };
+        let text = value.filter(|_| server.read_bytes < fields::BUDGET).map(|value| value.text(fields::LARGEST));
         // A collection without `Debug` never shows a key, so nothing relies on its changes.
-        if text == UNKNOWN {
+        if text.as_deref() == Some(UNKNOWN) && phase != Phase::Index {
             return None;
         }
-        server.read_bytes += text.len();
+        server.read_bytes += text.as_ref().map_or(0, String::len);
         match phase {
-            Phase::First => _ = self.old_texts.insert(number, text),
-            Phase::Index => {}
+            Phase::First => self.old_texts.extend(text.map(|text| (number, text))),
+            Phase::Index => self.task(running).lookup = text.filter(|key| is_whole(key)).map(|key| (address, key)),
             Phase::Last => {
-                let old = self.old_texts.remove(&number)?;
-                let changes = fields::changes(&own.labels[0], address, [&old, &text], Writer::Applier);
-                self.server(running.server?).has_unknown_change |= changes.is_none();
-                for change in changes? {
+                let (name, old) = (&own.labels[0], self.old_texts.remove(&number));
+                let lookup = self.task(running).lookup.as_ref().filter(|(map, _)| *map == address);
+                let key = lookup.map(|(_, key)| key.as_str());
+                let changes = old.zip(text).and_then(|(old, new)| fields::changes(name, address, key, [&old, &new]));
+                for change in changes.unwrap_or_else(|| vec![fields::unreadable(name, address)]) {
                     self.act(running, Effect::Sets(Arc::new(change)), stack.clone());
                 }
             }
@@ -74,10 +72,11 @@ impl Journal {
         Some(())
     }
 
-    /// Says that all changes for the last message from Raft are known, if they are.
+    /// Says that all changes for the last message from Raft are recorded.
     pub(super) fn settle(&mut self, running: &Running) {
-        let is_known = running.server.is_some_and(|server| !self.server(server).has_unknown_change);
-        if self.task(running).taker.take().is_some() && is_known {
+        let task = self.task(running);
+        task.lookup = None;
+        if task.taker.take().is_some() {
             self.act(running, Effect::Settles, Stack::default());
         }
     }
@@ -89,6 +88,17 @@ impl Journal {
                 let task = self.task(running);
                 task.work = Some(Work::Entry(index));
                 task.taker = Some(here.clone());
+            }
+            Event::SnapshotTaken { server, .. } if !here.is_empty() => {
+                let crossing = Crossing {
+                    kind: CrossingKind::Compacts,
+                    goroutine: running.task,
+                    origin: None,
+                    stack: here.clone(),
+                };
+                self.sink
+                    .borrow_mut()
+                    .event(running.now, &Event::Crossed { server: Some(server), crossing: &crossing });
             }
             Event::CommandAccepted { server, index, .. } => {
                 if let Some(Work::Request(number)) = self.task(running).work

@@ -47,6 +47,8 @@ pub(super) struct Task {
     pub(super) raft_frame: u64,
     /// Where it has taken a message from Raft, until it is done with that.
     pub(super) taker: Option<Stack>,
+    /// The collection and the key of its last lookup for that message.
+    pub(super) lookup: Option<(u32, String)>,
     /// Where it has last read its message.
     pub(super) read_message: Stack,
     /// Where its current poll has begun.
@@ -67,9 +69,8 @@ pub(super) struct Server {
     /// The place of a write that has stored an approving reply of an earlier term in this one, and the statement that has read the reply.
     pub(super) stale: Option<(SourcePlace, (Stack, Heard))>,
     pub(super) has_started: bool,
-    /// Number of bytes that were read of its service's collections, and whether a change of these is unknown.
+    /// Number of bytes that were read of its service's collections.
     pub(super) read_bytes: usize,
-    pub(super) has_unknown_change: bool,
 }
 
 pub(super) fn stack_at(place: Option<Place>) -> Stack {
