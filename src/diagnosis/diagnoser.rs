@@ -14,6 +14,7 @@ use super::panic::Panic;
 use super::replay::{History, Replayed};
 use super::services::ServiceRecord;
 use super::unwritten::lacks_timer;
+use super::words::field_name;
 use super::wrong_step::WrongStep;
 use crate::base::{OrderBy as _, Seed};
 use crate::fact::Terms;
@@ -225,6 +226,15 @@ impl Diagnoser<'_> {
             found.locations.truncate(2);
             found = found.and(explainer.lines_of_panic(&panic, finding));
         }
+        // Such a timer fails alike in each run, so the check for nondeterminism does not notice it.
+        if !self.is_go()
+            && finding.is_standstill()
+            && let Some(place) = self.listing.use_of_wall_clock()
+        {
+            found = found.note(format!(
+                "{place} reads the wall clock, which hardly moves during a run; a timer must use `ctx.now()`"
+            ));
+        }
         let of_duty = found.step.as_ref().and_then(|step| step.duty.mistake());
         Diagnosis { hint: of_duty.or_else(|| mistake_of_rule(finding, self.listing)).map(str::to_owned), ..found }
     }
@@ -299,6 +309,7 @@ fn of_raft(explainer: &Explainer<'_>, finding: &Finding, test: &Test, history: &
     let mut found = old_snapshot.unwrap_or(Diagnosis::UNKNOWN);
     if let [first, ..] = steps[..] {
         found.step = Some(first.missed_duty());
+        found.field = first.variable_that_was_read().and_then(|variable| field_name(variable, explainer.terms));
         found = explainer
             .lines_of_step(first, found.note(explainer.beginning_of(&first.step)).note(first.note.map(str::to_owned)));
     }

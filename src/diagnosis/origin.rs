@@ -7,13 +7,13 @@ use super::explainer::Explainer;
 use super::path::{Choice, choice};
 use super::record::{Delivery, Statement, Step};
 use super::selectors::{actor, changing};
-use super::words::{change, name, occasion};
+use super::words::{change, field_name, name, occasion};
 use super::wrong_step::Selector;
 use crate::base::{Index, Instant, ServerId, SourcePlace};
 use crate::runner::internal::{Datum, Diagnosis, Duty, Location};
 use crate::sources::Line;
 use crate::trace::RpcKind;
-use crate::trace::internal::{Access, Argument, Effect, Usage, Variable};
+use crate::trace::internal::{Access, Argument, Call, Effect, Usage, Variable};
 
 /// Number of last changes of a variable that a report without a wrong step lists.
 const HISTORY: usize = 2;
@@ -54,8 +54,33 @@ impl Explainer<'_> {
                 let own = self.choose(step, selector)?;
                 Some((step, self.computation(step, &own.stack).unwrap_or(own)))
             }
+            Selector::Field(call, Argument::EntryTerm) => {
+                self.compaction_behind(step, call).or_else(|| Some((step, self.choose(step, selector)?)))
+            }
             _ => Some((step, self.choose(step, selector)?)),
         }
+    }
+
+    /// Chooses the compaction that has stored the term of a snapshot's last entry, if a request has merely copied that term.
+    fn compaction_behind<'s>(&'s self, later: &'s Step, call: Call) -> Option<(&'s Step, Choice)> {
+        let (base, reader) = (later.base_named_by(call)?, later.writer_of(call, Argument::EntryTerm)?.first()?);
+        let reads = Vec::from_iter(later.accesses.iter().filter(|access| access.stack.contains(reader)));
+        // A function that treats the snapshot as a special case has computed the term itself.
+        let decides = |access: &&Access| {
+            let mut callees = access.stack.iter().take_while(|place| *place != reader);
+            callees.any(|place| self.line_is(place, |line| line.owner.compares))
+        };
+        if reads.iter().any(decides) || !reads.iter().any(|access| access.is_to(Variable::Log)) {
+            return None;
+        }
+        // The term survives a restart.
+        let mut earlier =
+            self.steps.iter().rev().filter(|step| step.server.server == later.server.server && !step.boots());
+        let step = earlier.find(|step| step.after.base() == Some(base) && step.before.base() < Some(base))?;
+        let stack = self.choose(step, Selector::Beside(Variable::Log))?.stack;
+        let says =
+            format!("{} made entry {base} the start of its log here; {reader} later only read its term", step.server);
+        Some((step, Choice { stack, says }))
     }
 
     /// Returns the steps of a server's life up to one of them, that one first.
@@ -215,15 +240,7 @@ impl Explainer<'_> {
     /// Lists the last changes of a variable, and returns its name in the code. This is for a finding without a known wrong step.
     pub(super) fn history_of(&self, datum: Datum) -> Option<(Vec<String>, String)> {
         let Datum::Memory(server, variable) = datum else { return None };
-        let field = match variable {
-            Variable::Term | Variable::Vote | Variable::Commit | Variable::Applied | Variable::Base => {
-                name(variable, self.terms)
-            }
-            // In a group, the code has other numbers for the servers than the report.
-            Variable::Next(_) => self.terms.variable("next_index"),
-            Variable::Match(_) => self.terms.variable("match_index"),
-            _ => return None,
-        };
+        let field = field_name(variable, self.terms).filter(|_| variable != Variable::Log)?;
         let last = self.steps.iter().rfind(|step| step.server.server == server)?;
         let changes = self
             .up_to(last)

@@ -138,7 +138,8 @@ impl Explainer<'_> {
         if !is_nil {
             return None;
         }
-        let says = |user: &SourcePlace| format!("this function has left a field at zero that {user} uses");
+        let says =
+            |user: &SourcePlace| format!("{user} uses a field that is zero; this function is where it should be set");
         // A clerk gets its slice of servers from its caller.
         let is_own = |user: &&SourcePlace| !panic.reason.contains("with length 0") && self.has_clerk_read_unset(user);
         if let Some(user) = panic.stack.first().filter(is_own) {

@@ -21,10 +21,15 @@ pub(super) fn choice(stack: &[SourcePlace], says: impl Into<String>) -> Option<C
 type Use<'s> = (&'s Access, &'s [SourcePlace]);
 
 impl Explainer<'_> {
-    /// Returns the accesses of a step, the last one first. Prints, saves and the tester's questions are left out.
+    /// Returns the accesses of a step, the last one first. Prints, saves, the tester's questions and the service are left out.
     fn path<'s>(&self, step: &'s Step, is_wanted: impl Fn(&Access) -> bool) -> Vec<Use<'s>> {
         let matters = |access: &&Access| {
-            is_wanted(access) && !access.stack.iter().any(|place| self.line_is(place, Line::is_incidental))
+            let is_of_service = self.service.is_some()
+                && !self.is_rust()
+                && !access.stack.iter().any(|place| self.listing.is_in_raft(&place.file));
+            is_wanted(access)
+                && !is_of_service
+                && !access.stack.iter().any(|place| self.line_is(place, Line::is_incidental))
         };
         let accesses = step.accesses.iter().rev().filter(matters);
         accesses.map(|access| (access, self.outside(&access.stack, Line::is_in_accessor))).collect()

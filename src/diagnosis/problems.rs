@@ -143,6 +143,22 @@ impl<'a> Problem<'a> {
         })
     }
 
+    /// Returns whether it should be read before a problem whose cause is unknown: its own cause is known, and it has broken a
+    /// rule about the same subject earlier in that problem's run. That proves no link, so both stay problems of their own.
+    fn is_lead_for(&self, other: &Problem<'_>) -> bool {
+        let has_cause =
+            |problem: &Problem<'_>| problem.diagnosis().step.is_some() || problem.lead().finding.place.is_some();
+        let (own, Symptom { result, finding: later, .. }) = (&self.lead().finding, other.lead());
+        let subjects = properties(&own.rule).map_or(&[][..], |rule| rule.subjects);
+        let is_earlier = result.run.findings().any(|finding| finding.rule == own.rule && finding.at < later.at);
+        let is_unexplained = other.is_searched && !has_cause(other) && !other.is_unwritten();
+        self.is_error
+            && has_cause(self)
+            && is_unexplained
+            && is_earlier
+            && subjects.iter().any(|subject| later.is_about(*subject))
+    }
+
     pub(crate) fn is_error_without_strict(&self, mode: Mode) -> bool {
         self.rank != Rank::Warning || self.is_error_later && mode == Mode::Check
     }
@@ -268,6 +284,11 @@ impl Summary {
                 Reverse(problem.runs().values().sum::<u64>()),
             )
         });
+        for later in 0..problems.len() {
+            if let Some(lead) = problems[later..].iter().position(|other| other.is_lead_for(&problems[later])) {
+                problems[later..=later + lead].rotate_right(1);
+            }
+        }
         problems.order_by_key(|problem| !problem.is_regression());
     }
 

@@ -124,7 +124,9 @@ impl Explainer<'_> {
                 self.write_in_vain(step, next)
             }
             Selector::Changed(variable) | Selector::Beside(variable) => {
-                let statement = changing(step, variable)?;
+                // A new term clears the old vote before the handler gives its own.
+                let is_new_vote = matches!(selector, Selector::Beside(Variable::Vote));
+                let statement = if is_new_vote { step.change_of(variable) } else { changing(step, variable) }?;
                 // A function that cannot reach the rest of the server, such as a method of its log, cannot do what is missing.
                 let lacks_raft = |line: &Line<'_>| matches!(selector, Selector::Beside(_)) && !line.owner.has_raft;
                 // A small method that cuts the log does not know the entries of the request.
@@ -134,9 +136,10 @@ impl Explainer<'_> {
                 let only_cuts = |line: &Line<'_>| {
                     is_merge && line.is_in_helper() && !line.owner.has_message && !self.lengthens_log(step, line)
                 };
-                let stack = self.outside(self.callers(statement), |line| {
-                    line.is_in_setter() || lacks_raft(line) || only_cuts(line)
-                });
+                let callers = self.callers(statement);
+                // The caller of a function that raises an index has chosen that index, however short the caller is.
+                let has_chosen = !self.is_rust() && variable == Variable::Commit && callers.len() < statement.act.stack.len();
+                let stack = self.outside(callers, |line| line.is_in_setter() && !has_chosen || lacks_raft(line) || only_cuts(line));
                 choice(stack, change(statement, self.terms))
             }
             Selector::Decided(variable) => self.decision(step, changing(step, variable)?),
@@ -225,11 +228,20 @@ impl Explainer<'_> {
     fn callers<'s>(&self, statement: &'s Statement) -> &'s [SourcePlace] {
         let is_chosen =
             matches!(statement.act.effect, Effect::Writes { variable: Variable::Role | Variable::Match(_), .. });
-        // In Rust, the same holds for a small function that raises an index.
+        // The same holds for a small function that raises an index, unless it is only a part of its one caller in Go.
         let is_index =
             matches!(statement.act.effect, Effect::Writes { variable: Variable::Commit | Variable::Next(_), .. });
-        let only_raises = |line: &Line<'_>| self.is_rust() && is_index && line.is_in_small_function();
+        let only_raises = |line: &Line<'_>| {
+            is_index && line.is_in_small_function() && (self.is_rust() || self.has_other_caller(&statement.act.stack))
+        };
         self.outside(&statement.act.stack, |line| line.syntax.assigns_parameter && (is_chosen || only_raises(line)))
+    }
+
+    /// Returns whether another function has also led to the first statement of a stack.
+    fn has_other_caller(&self, stack: &[SourcePlace]) -> bool {
+        let [own, caller, ..] = stack else { return false };
+        let mut stacks = self.statements().map(|statement| &statement.act.stack[..]);
+        stacks.any(|other| matches!(other, [same, from, ..] if same == own && !self.are_in_one_function(from, caller)))
     }
 
     /// In Rust, a function that only builds a reply stands for its caller.

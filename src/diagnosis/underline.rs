@@ -20,6 +20,13 @@ impl Explainer<'_> {
             return false;
         }
         match *selector {
+            // For example, a new term is right even if the server then leads it without votes.
+            Selector::Changed(variable) | Selector::Decided(variable)
+                if !wrong.spoils.contains(&step.memory(variable)) =>
+            {
+                false
+            }
+            Selector::Field(call, Argument::EntryTerm) if step.base_named_by(call).is_some() => false,
             Selector::Changed(variable) | Selector::Decided(variable) => changing(step, variable)
                 .is_some_and(|statement| self.is_wrong_change(wrong, statement, variable, place)),
             // The term and the data of a request are only copied from elsewhere.
@@ -58,8 +65,8 @@ impl Explainer<'_> {
         place: &SourcePlace,
     ) -> bool {
         let step = &wrong.step;
-        // A setter only stores the value that its caller has made.
-        let maker = self.outside(&statement.act.stack, |line| line.syntax.assigns_parameter && line.is_in_setter());
+        // A line that assigns a parameter only stores the value that its caller has made.
+        let maker = self.outside(&statement.act.stack, |line| line.syntax.assigns_parameter);
         if maker.first().is_none_or(|maker| maker != place) {
             return false;
         }

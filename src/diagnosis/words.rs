@@ -25,6 +25,21 @@ pub(super) fn name(variable: Variable, terms: &Terms) -> String {
     }
 }
 
+/// Returns the name that `replay --writes` takes for a variable, if it is known.
+pub(super) fn field_name(variable: Variable, terms: &Terms) -> Option<String> {
+    match variable {
+        Variable::Term | Variable::Vote | Variable::Commit | Variable::Applied | Variable::Base => {
+            Some(name(variable, terms))
+        }
+        // In a group, the code has other numbers for the servers than the report.
+        Variable::Next(_) => Some(terms.variable("next_index")),
+        Variable::Match(_) => Some(terms.variable("match_index")),
+        // In Go, the name leads to the terms, as in `log[i].Term`.
+        Variable::Log => terms.variable("log").split('[').next().map(str::to_owned),
+        Variable::Role | Variable::Timer => None,
+    }
+}
+
 /// Says what a statement has written, such as `commitIndex of S1.1 changed from 3 to 5`.
 pub(super) fn change(Statement { server, act, .. }: &Statement, terms: &Terms) -> String {
     let Effect::Writes { variable, values } = act.effect else { return String::new() };

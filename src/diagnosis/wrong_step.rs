@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::record::{Delivery, State, Step};
 use crate::base::{Index, Instant};
 use crate::runner::internal::{Certainty, Damage, Datum, Duty, MissedDuty, Values};
-use crate::trace::{Argument, Call, Variable};
+use crate::trace::{Argument, Call, RpcKind, Variable};
 
 /// Selects a statement of a step.
 #[derive(Clone, Copy, Debug)]
@@ -180,6 +180,25 @@ impl WrongStep {
             _ if later.boots() => !self.spoils.iter().any(is_on_disk),
             Some(repairs) => repairs(later),
             None => self.spoils.iter().any(is_changed),
+        }
+    }
+
+    /// Returns the variable whose value the first line has only passed on. Its writes say more than the code around that line.
+    pub(super) fn variable_that_was_read(&self) -> Option<Variable> {
+        match self.selectors.first()? {
+            (step, Selector::Field(call, Argument::EntryTerm)) if step.base_named_by(*call).is_some() => {
+                Some(Variable::Log)
+            }
+            (_, Selector::Field(call, Argument::Index)) if call.kind == RpcKind::AppendEntries => {
+                Some(Variable::Next(call.to))
+            }
+            (_, Selector::Field(_, Argument::Commit)) => Some(Variable::Commit),
+            (_, Selector::Delivered | Selector::Skipped(_))
+                if self.uses.first() == Some(&self.step.memory(Variable::Applied)) =>
+            {
+                Some(Variable::Applied)
+            }
+            _ => None,
         }
     }
 

@@ -1,8 +1,9 @@
 //! Chooses the question of `raftlab replay` that tells most about a problem.
 
 use super::replay::quoted;
+use crate::fact::internal::Fact;
 use crate::oracle::Subject;
-use crate::runner::internal::{Diagnosis, Finding, RunResult};
+use crate::runner::internal::{DEADLOCK, Diagnosis, Finding, RunResult};
 
 pub(crate) struct NextQuestion {
     /// Enough for a problem that is named by its number.
@@ -21,7 +22,9 @@ impl NextQuestion {
             return None;
         }
         let at = diagnosis.locations.first()?.at.or(finding.at)?;
-        if finding.has_open_call() && diagnosis.step.is_none() {
+        let is_blocked =
+            finding.rule == DEADLOCK || finding.evidence.iter().any(|fact| matches!(fact, Fact::WaitsWithLock { .. }));
+        if is_blocked || finding.has_open_call() && diagnosis.step.is_none() {
             let position = format!("--to {}", finding.at?);
             return Some(NextQuestion {
                 options: terms.choose("--tasks", "--goroutines").to_owned(),

@@ -106,7 +106,7 @@ pub(crate) mod internal {
     pub(crate) use super::run::data::{Damage, Datum};
     pub(crate) use super::run::determinism::confirm;
     pub(crate) use super::run::finding_line::failure_in;
-    pub(crate) use super::run::outcome::{Finding, Outcome};
+    pub(crate) use super::run::outcome::{DEADLOCK, Finding, Outcome};
     pub(crate) use super::run::panics::with_backtraces;
     pub(crate) use super::run::play::{FinalState, play, play_until};
     pub(crate) use super::run::run_result::Run;

@@ -204,6 +204,14 @@ impl Listing {
         Some(file.line(name, number, text))
     }
 
+    /// Returns the first line of a Rust solution that reads the wall clock.
+    pub(crate) fn use_of_wall_clock(&self) -> Option<SourcePlace> {
+        let source = |(name, file): (&String, &Arc<File>)| Source { path: name.into(), text: file.text.clone() };
+        let sources = Vec::from_iter(self.files.iter().map(source));
+        let sighting = *super::search(&sources, &[super::signs::WALL_CLOCK]).first()?;
+        Some(SourcePlace::new(&sighting.file.to_string_lossy(), u32::try_from(sighting.line).ok()?))
+    }
+
     /// Returns the lines of all files.
     pub(crate) fn lines(&self) -> impl Iterator<Item = Line<'_>> {
         self.files

@@ -126,6 +126,10 @@ impl Chain<'_> {
     /// Describes a request that has got no reply.
     pub(super) fn unanswered(&self, sender: &Arc<Step>, rpc: &Rpc) -> Option<WrongStep> {
         let handler = self.handler(rpc.call).filter(|step| step.outputs.replies.is_empty())?;
+        // A handler that waits for a long time answers in a later step.
+        if self.of(rpc.call.to).any(|step| step.outputs.replies.iter().any(|reply| reply.call == rpc.call)) {
+            return None;
+        }
         let what = format!("got {}, but did not answer it", rpc.name());
         Some(
             WrongStep::doubtful(handler, Duty::Answer, what)
@@ -241,9 +245,11 @@ impl Chain<'_> {
         else {
             let elected = self.of(leader).find(|step| step.begins_to_lead())?;
             let what = format!("became the leader of term {}, but sent {follower} nothing", last.after.term);
+            // The last condition of any other step has nothing to do with heartbeats.
+            let tick = as_leader().find(|step| step.number > elected.number && step.inputs.is_empty());
             return Some(
                 WrongStep::doubtful(elected, Duty::SendHeartbeats, what)
-                    .also_at(as_leader().next(), [Selector::LastBranch])
+                    .also_at(tick, [Selector::LastBranch])
                     .at([Selector::Changed(Role)]),
             );
         };

@@ -106,6 +106,8 @@ pub(super) fn delivers(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
             WrongStep::doubtful(step, Duty::DeliverInOrder, what)
                 .at(origin)
                 .using([uses])
+                // A service that has started without its snapshot expects the first entry.
+                .using((previous == 0).then_some(Datum::Snapshot(server)))
                 .spoiling([Datum::entry(delivery.index())]),
         )
     })?;

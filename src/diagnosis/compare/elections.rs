@@ -42,7 +42,8 @@ pub(super) fn adopts_term(step: &Arc<Step>, group: &Group) -> Option<WrongStep> 
     if term <= step.after.term {
         return None;
     }
-    let what = format!("heard of term {term} through {}, but stayed in term {}", rpc.name(), step.after.term);
+    let verb = if step.after.term == step.before.term { "stayed in" } else { "went to" };
+    let what = format!("heard of term {term} through {}, but {verb} term {}", rpc.name(), step.after.term);
     let wrong = WrongStep { is_certain: is_due, ..WrongStep::doubtful(step, Duty::AdoptTerm, what) }
         .values(&group.name(Term), step.before.term, term, step.after.term)
         .at([Selector::Changed(Term), Selector::Changed(Role)])

@@ -84,6 +84,7 @@ const DUTIES: &[Check] = &[
     |step, group| storage::saves(step, Variable::Vote, group),
     |step, group| storage::saves(step, Variable::Log, group),
     |step, group| storage::saves(step, Variable::Base, group),
+    |step, group| storage::saves_before_sending(step, Variable::Term, group),
     storage::saves_all,
     storage::saves_snapshot,
     applying::delivers,
@@ -98,6 +99,7 @@ const BANS: &[Check] = &[
     leader::counts_confirmed,
     leader::commits,
     applying::delivers,
+    |step, group| storage::saves_before_sending(step, Variable::Term, group),
     // A handler that has answered has had its time to save.
     |step, group| step.handled().and(storage::saves(step, Variable::Term, group)),
     |step, group| step.handled().and(storage::saves(step, Variable::Vote, group)),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::first_difference;
 use super::group::Group;
 use crate::base::Index;
-use crate::diagnosis::record::{Input, State, Statement, Step};
+use crate::diagnosis::record::{Input, Rpc, Shown, State, Statement, Step};
 use crate::diagnosis::words;
 use crate::diagnosis::wrong_step::{Selector, WrongStep, differ};
 use crate::fact::Terms;
@@ -42,6 +42,20 @@ pub(super) fn saves(step: &Arc<Step>, variable: Variable, group: &Group) -> Opti
     .at([Selector::Unsaved(variable), Selector::Saved])
     .spoiling([Datum::Saved(step.server.server, variable)]);
     Some(wrong.until(|later| later.outputs.has_saved))
+}
+
+/// Finds a request that has left between a change and its save. That needs a stall, so the step may have been cut short.
+pub(super) fn saves_before_sending(step: &Arc<Step>, variable: Variable, group: &Group) -> Option<WrongStep> {
+    let change = step.statements.iter().rposition(|statement| statement.changed(variable).is_some())?;
+    let later = &step.statements[change..];
+    let unsaved = &later[..later.iter().position(Statement::saves)?];
+    let is_early = |rpc: &&Rpc| unsaved.iter().any(|statement| statement.shown == Shown::Request(rpc.call));
+    let early = Vec::from_iter(step.outputs.requests.iter().filter(is_early));
+    let what = format!("changed {}, and sent {} before it saved that", group.name(variable), early.first()?.name());
+    // Only a request that mentions the change is wrong, so this only explains a finding about that request.
+    let wrong =
+        WrongStep::doubtful(step, Duty::Save, what).spoiling(early.iter().map(|rpc| Datum::Request(rpc.call.number)));
+    Some(wrong.at([Selector::Beside(variable), Selector::CalledSave, Selector::Started(early[0].call)]))
 }
 
 fn is_saved(step: &Step, variable: Variable) -> bool {

@@ -77,7 +77,8 @@ impl Server {
 
     pub(super) fn end_step(&mut self) -> Option<Step> {
         let step = self.open.take()?;
-        let is_whole = self.is_at_rest();
+        // A save can be among the statements that were not recorded.
+        let is_whole = self.is_at_rest() && step.statements.len() < CAPACITY;
         let state = self.readable_state();
         if *self.last != state {
             self.last = Arc::new(state);

@@ -261,6 +261,17 @@ impl Step {
         fields.iter().find(|(field, _)| *field == wanted).map(|(_, stack)| &stack[..])
     }
 
+    /// Returns the last index of the server's snapshot, if the request of a call states the term of that entry. A solution can
+    /// keep that term in two places, and raftlab only reads one of them.
+    pub(in crate::diagnosis) fn base_named_by(&self, call: Call) -> Option<Index> {
+        let index = match self.outputs.requests.iter().find(|rpc| rpc.call == call)?.request {
+            Description::RequestVote { last_log_index, .. } => last_log_index,
+            Description::AppendEntries { prev_log_index, .. } => prev_log_index,
+            _ => return None,
+        };
+        self.after.base().filter(|base| *base == index && index > 0)
+    }
+
     /// Returns the last statement that changes a variable.
     pub(in crate::diagnosis) fn change_of(&self, variable: Variable) -> Option<&Statement> {
         self.statements.iter().rfind(|statement| statement.changed(variable).is_some())

@@ -17,7 +17,7 @@ pub(in crate::runner) const UNDECIDED: &str = RunLimit::LinearizabilitySearch.na
 pub(in crate::runner) const UNSUPPORTED: &str = RunLimit::Environment.name();
 
 /// The name of the finding for servers that wait for each other.
-pub(in crate::runner) const DEADLOCK: &str = "deadlock";
+pub(crate) const DEADLOCK: &str = "deadlock";
 
 /// How a run ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
