@@ -66,7 +66,7 @@
 //! test twice, which finds most of these mistakes. `raftlab test --check-determinism` plays every run twice.
 //!
 //! Futures need no runtime. Code that works with any executor also works here, such as the combinators of the
-//! `futures` crate.
+//! `futures` crate. The exception is `select!`, which picks at random among ready branches: use `select_biased!`.
 //!
 //! # Overview
 //!

@@ -64,6 +64,7 @@ pub use package::{Package, Source};
 pub(crate) use prints::untraced_prints;
 pub use search::{Sighting, search};
 pub use signs::{ACCESS, Form, NONDETERMINISM, Sign};
+pub(crate) use signs::{TRACING, UNTRACED_LOGGING};
 pub(crate) use syntax::{Declaration, Parameters, Syntax};
 pub(crate) use tests_only::is_only_for_tests;
 #[cfg(feature = "go")]

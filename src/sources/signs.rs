@@ -42,12 +42,57 @@ const RANDOM_ORDER: &[&str] = &[
     "dashmap::DashSet",
 ];
 
+pub(super) const WALL_CLOCK: Sign = Sign {
+    name: "clock",
+    does: "reads the wall clock; use `ctx.now()`",
+    form: Form::Path(&[
+        "std::time::Instant::now",
+        "std::time::SystemTime",
+        "chrono::Utc::now",
+        "chrono::Local::now",
+        "time::OffsetDateTime::now_utc",
+        "time::OffsetDateTime::now_local",
+    ]),
+};
+
+/// Ways to log that do not reach a trace. raftlab installs the logger of the crate `log`, and a program can only have one.
+pub(crate) const UNTRACED_LOGGING: &[Sign] = &[
+    Sign {
+        name: "subscriber",
+        does: "installs a `tracing` subscriber, so your events go there instead; remove it, and enable the feature `log` of `tracing`",
+        form: Form::Path(&["tracing_subscriber", "tracing::subscriber::set_global_default"]),
+    },
+    Sign {
+        name: "logger",
+        does: "installs a logger of its own, which competes with raftlab's; remove it",
+        form: Form::Path(&[
+            "env_logger",
+            "pretty_env_logger",
+            "simple_logger",
+            "log::set_logger",
+            "log::set_boxed_logger",
+        ]),
+    },
+    Sign {
+        name: TRACING,
+        does: "uses `tracing`, whose events only reach a trace with its feature `log`; run `cargo add tracing --features log`",
+        form: Form::Path(&["tracing"]),
+    },
+];
+
+pub(crate) const TRACING: &str = "tracing";
+
 /// Reasons why two runs with the same seed can differ. The most likely ones come first.
 pub const NONDETERMINISM: &[Sign] = &[
     Sign {
         name: "iteration",
         does: "iterates a map or set whose order is random",
         form: Form::Iteration(RANDOM_ORDER),
+    },
+    Sign {
+        name: "select",
+        does: "uses `select!`, which picks at random among the branches that are ready; use `select_biased!`",
+        form: Form::Path(&["futures::select", "futures_util::select"]),
     },
     Sign {
         name: "threads",
@@ -69,18 +114,7 @@ pub const NONDETERMINISM: &[Sign] = &[
             "smol",
         ]),
     },
-    Sign {
-        name: "clock",
-        does: "reads the wall clock; use `ctx.now()`",
-        form: Form::Path(&[
-            "std::time::Instant::now",
-            "std::time::SystemTime",
-            "chrono::Utc::now",
-            "chrono::Local::now",
-            "time::OffsetDateTime::now_utc",
-            "time::OffsetDateTime::now_local",
-        ]),
-    },
+    WALL_CLOCK,
     Sign {
         name: "random-numbers",
         does: "draws random numbers that do not depend on the seed; use `ctx.random` or `ctx.rng`",
@@ -117,7 +151,12 @@ pub const NONDETERMINISM: &[Sign] = &[
     Sign {
         name: "surroundings",
         does: "depends on the environment of the process",
-        form: Form::Path(&["std::env", "std::fs", "std::net", "std::process", "std::io::stdin"]),
+        form: Form::Path(&["std::env", "std::fs", "std::net", "std::io::stdin"]),
+    },
+    Sign {
+        name: "surroundings",
+        does: "depends on the environment of the process",
+        form: Form::Path(STARTING_OR_ENDING),
     },
     Sign {
         name: "map",

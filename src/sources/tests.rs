@@ -63,6 +63,13 @@ fn clocks_threads_and_random_numbers_are_found() {
 }
 
 #[test]
+fn random_select_is_found_but_not_the_prescribed_main() {
+    assert_eq!(found("async fn f() {\nfutures::select! { () = a => {} }\n}"), [(2, "uses")]);
+    assert_eq!(found("async fn f() { futures::select_biased! { () = a => {} } }"), []);
+    assert_eq!(found("fn main() -> std::process::ExitCode { run() }"), []);
+}
+
+#[test]
 fn state_that_outlives_a_run_is_found() {
     for text in [
         "static mut COUNT: u64 = 0;",

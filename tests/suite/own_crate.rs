@@ -2,8 +2,10 @@
 #![cfg(unix)]
 
 mod built;
+mod causes;
 mod files;
 mod probes;
+mod services;
 
 use std::collections::BTreeSet;
 use std::fs;

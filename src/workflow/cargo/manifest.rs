@@ -7,14 +7,14 @@ use std::path::Path;
 use toml::{Table, Value};
 
 pub(super) const MANIFEST: &str = "Cargo.toml";
-pub(super) const LOCK_FILE: &str = "Cargo.lock";
+pub(in crate::workflow) const LOCK_FILE: &str = "Cargo.lock";
 pub(super) const RAFTLAB: &str = env!("CARGO_PKG_NAME");
 
 pub(super) const NORMAL: &str = "dependencies";
 pub(super) const DEV: &str = "dev-dependencies";
 pub(super) const BUILD: &str = "build-dependencies";
 
-pub(super) fn read_table(file: &Path) -> io::Result<Table> {
+pub(in crate::workflow) fn read_table(file: &Path) -> io::Result<Table> {
     // A link can lead to a device that never ends.
     if !file.is_file() {
         return Err(io::Error::other(format!("{} is not a file", file.display())));

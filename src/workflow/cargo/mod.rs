@@ -18,7 +18,7 @@ pub(crate) mod changes;
 mod copy;
 pub(crate) mod files;
 pub(crate) mod find;
-mod manifest;
+pub(super) mod manifest;
 pub(crate) mod metadata;
 pub(crate) mod probed;
 pub(crate) mod program;

@@ -2,13 +2,26 @@
 
 use std::path::Path;
 
+use toml::Value;
+
 use super::kind::{Kind, Subject};
 use crate::memory::Code;
 use crate::runner::{Planned, this_program};
-use crate::sources::{Listing, Package, untraced_prints};
+use crate::sources::{Listing, Package, TRACING, UNTRACED_LOGGING, search, untraced_prints};
 use crate::workflow::campaign::probed::Probed;
 use crate::workflow::campaign::probed_crate::ProbedCrate;
+use crate::workflow::cargo::manifest::{LOCK_FILE, read_table};
 use crate::workflow::error::Failed;
+
+/// With a feature that needs the crate `log`, `tracing` passes its events on to it. The lock file shows that, wherever in a
+/// workspace the feature is enabled.
+fn forwards_tracing_to_log(folder: &Path) -> bool {
+    let lock_file = folder.ancestors().find_map(|folder| read_table(&folder.join(LOCK_FILE)).ok()).unwrap_or_default();
+    let packages = lock_file.get("package").and_then(Value::as_array).into_iter().flatten();
+    let of_tracing = packages.filter(|package| package.get("name").and_then(Value::as_str) == Some(TRACING));
+    let mut dependencies = of_tracing.filter_map(|package| package.get("dependencies")?.as_array()).flatten();
+    dependencies.any(|one| one.as_str().and_then(|text| text.split(' ').next()) == Some("log"))
+}
 
 impl Subject {
     /// Returns its crate, if it is a user's solution in this program.
@@ -34,10 +47,17 @@ impl Subject {
         self.package().map(|package| Listing::of_rust(&package.folder, package.sources())).unwrap_or_default()
     }
 
-    /// Warns if a crate prints to the terminal.
+    /// Warns if a crate prints to the terminal, or logs in a way that does not reach its traces.
     pub(crate) fn warn_of_untraced_prints(&self) {
         let Some(package) = self.package() else { return };
-        let Some(prints) = untraced_prints(&package.sources()) else { return };
+        let sources = package.sources();
+        let mut loggers = search(&sources, UNTRACED_LOGGING).into_iter();
+        if let Some(sighting) =
+            loggers.find(|one| one.sign.name != TRACING || !forwards_tracing_to_log(&package.folder))
+        {
+            crate::workflow::output::warning(&format!("traces can lack your log output: {sighting}"));
+        }
+        let Some(prints) = untraced_prints(&sources) else { return };
         crate::workflow::output::warning(&format!(
             "traces lack your prints, such as that at {}. To send them there, add this line to {}, above its first `mod` or `use`:",
             prints.place, prints.root
