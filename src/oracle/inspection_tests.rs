@@ -162,6 +162,17 @@ fn rules_about_logs_see_again_after_a_hidden_victory() {
 }
 
 #[test]
+fn hidden_resignation_only_blinds_rules_about_logs_if_the_log_has_changed() {
+    for (log, blind_us) in [(&[1, 1][..], 5_000), (&[1, 1, 1], 90_000)] {
+        let mut history = History::new(All::default(), 3);
+        first_leader(&mut history);
+        history.at(410).event(&Event::Obscured { server: life(0) });
+        history.at(415).seen_as(0, follower(2).log(log).commit(2)).legal();
+        assert_eq!(count(&history, "commit rule", 500).blind_us, blind_us);
+    }
+}
+
+#[test]
 fn only_rules_about_logs_stay_blind_after_a_hidden_leader_has_crashed() {
     let mut history = History::new(All::default(), 3);
     first_leader(&mut history);

@@ -257,8 +257,13 @@ impl World {
                 description: &Description::AppendEntries { term, prev_log_index, entries, leader_commit, .. },
                 ..
             } => {
-                self.sight.leads(at, call.from.server, Some(term));
+                self.sight.leads(call.from.server, Some(term));
                 let last_index = prev_log_index + entries as Index;
+                let is_known =
+                    |seen: &Seen| last_index <= seen.now.last_index && leader_commit <= seen.now.commit_index;
+                if self.sight.is_hidden(call.from.server) && !self.life(call.from).is_some_and(is_known) {
+                    self.sight.changes_log(call.from.server);
+                }
                 self.tells(Told { leader: call.from, term, last_index, commit_index: leader_commit });
             }
             Event::Obscured { server } => {
@@ -266,7 +271,7 @@ impl World {
                 self.sight.hide(at, server.server, led);
             }
             Event::StateChanged { server, term, is_leader } => {
-                self.sight.leads(at, server.server, is_leader.then_some(term))
+                self.sight.leads(server.server, is_leader.then_some(term))
             }
             Event::Unread { variables, .. } => self.sight.lose(at, variables),
             Event::Unconfirmed { variables, .. } => self.sight.unconfirmed = self.sight.unconfirmed.and(variables),
@@ -303,7 +308,12 @@ impl World {
     pub(super) fn settle(&mut self, at: Instant, event: &Event<'_>) {
         let Event::Inspected { server, .. } = *event else { return };
         if self.sight.is_hidden(server.server) {
-            self.sight.leads(at, server.server, led_term(&self.servers[server.server].now));
+            let Seen { now, before, .. } = self.servers[server.server];
+            let ends = |state: Inspection| (state.last_index, state.commit_index);
+            if before.map(ends) != Some(ends(now)) {
+                self.sight.changes_log(server.server);
+            }
+            self.sight.leads(server.server, led_term(&now));
             self.sight.reveal(at, server.server);
             // Its pending requests have arrived in a state that nobody has seen.
             self.bustle(server.server).changes += 1;

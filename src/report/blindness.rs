@@ -26,7 +26,7 @@ pub(crate) fn blind_rules(summary: &Summary, chosen: RuleSet) -> Vec<String> {
         let rules = count(names.len() as u64, "rule");
         lines.push(format!("{rules} could not check anything without {lack}: {}", names.join(", ")));
     }
-    lines.extend(partly_blind_rules(summary, chosen));
+    lines.extend(partly_blind_rules(summary, chosen, 0.0));
     lines
 }
 
@@ -68,8 +68,9 @@ pub(super) fn kinds_of_bugs(rules: &[Rule]) -> Option<String> {
     Some(if names.is_empty() { last.to_owned() } else { format!("{} or {last}", names.join(", ")) })
 }
 
-/// Returns the lines of [`blind_rules`] that are about rules which have judged something.
-pub(super) fn partly_blind_rules(summary: &Summary, chosen: RuleSet) -> Vec<String> {
+/// Returns the lines of [`blind_rules`] that are about rules which have judged something. It leaves out the rules
+/// that were blind for less than `least_share` of the time.
+pub(super) fn partly_blind_rules(summary: &Summary, chosen: RuleSet, least_share: f64) -> Vec<String> {
     let mut lines = Vec::new();
     let mut shares: BTreeMap<String, Vec<(&str, f64)>> = BTreeMap::new();
     for rule in chosen.iter().filter(|rule| summary.judged.of(rule.name).is_some_and(|count| count.judged > 0)) {
@@ -77,7 +78,7 @@ pub(super) fn partly_blind_rules(summary: &Summary, chosen: RuleSet) -> Vec<Stri
         if !unread.is_empty() {
             lines.push(format!("{} was partly blind: raftlab cannot read {}", rule.name, unread.join(" and ")));
         }
-        if let Some(share) = summary.blind_share(&rule) {
+        if let Some(share) = summary.blind_share(&rule).filter(|share| *share >= least_share) {
             let reason = match summary.known_lack(&rule) {
                 Some(lack) => format!("raftlab could not always read {lack}"),
                 None if rule.needs.is_inspection() => "a server was in the middle of a change".to_owned(),

@@ -3,8 +3,8 @@
 //! A server is *hidden* while it acts without showing its state, for example in the middle of a change. Then it cannot be
 //! compared with the others, and all rules about state are blind. They see again after its next inspection.
 //!
-//! Most rules about logs also need all that leaders have appended and committed. If a hidden server crashes or stops
-//! leading, some of this can be lost. These rules then stay blind.
+//! Most rules about logs also need all that leaders have appended and committed. If a hidden server crashes, or changes
+//! its log and stops leading, some of this can be lost. These rules then stay blind.
 
 use std::time::Duration;
 
@@ -28,6 +28,8 @@ pub(in crate::oracle) struct Sight {
 struct Hidden {
     /// The term that it is last known to have led.
     led: Option<Term>,
+    has_resigned: bool,
+    has_changed_log: bool,
 }
 
 /// The moment at which variables became unknown.
@@ -63,27 +65,34 @@ impl Sight {
 
     /// Notes that a server is hidden. `led` is the term that it led when it was last seen.
     pub(in crate::oracle) fn hide(&mut self, at: Instant, server: ServerId, led: Option<Term>) {
-        self.hidden.of(server).get_or_insert(Hidden { led });
+        self.hidden.of(server).get_or_insert(Hidden { led, has_resigned: false, has_changed_log: false });
         self.blind_since.get_or_insert(at);
     }
 
     /// Notes which term a server leads, if any.
     #[inline]
-    pub(in crate::oracle) fn leads(&mut self, at: Instant, server: ServerId, term: Option<Term>) {
-        if !self.is_blind() {
-            return;
+    pub(in crate::oracle) fn leads(&mut self, server: ServerId, term: Option<Term>) {
+        if self.is_blind()
+            && let Some(hidden) = self.hidden.of(server)
+        {
+            hidden.has_resigned |= hidden.led.is_some() && hidden.led != term;
+            hidden.led = term;
         }
-        let Some(hidden) = self.hidden.of(server) else { return };
-        // A new leader still has its whole log at its next inspection, so only the end of a leadership loses anything.
-        let earlier = std::mem::replace(&mut hidden.led, term);
-        if earlier.is_some() && earlier != term {
-            self.lose(at, Variables::LOG);
+    }
+
+    /// Notes that a hidden server has, or has sent, another log or commit index than at its last inspection.
+    pub(in crate::oracle) fn changes_log(&mut self, server: ServerId) {
+        if let Some(hidden) = self.hidden.of(server) {
+            hidden.has_changed_log = true;
         }
     }
 
     /// Notes that a hidden server has shown its state, or has crashed.
     pub(in crate::oracle) fn reveal(&mut self, at: Instant, server: ServerId) {
-        *self.hidden.of(server) = None;
+        // A leader that is still in office shows all its entries and commits now. One that has resigned may have dropped some.
+        if self.hidden.of(server).take().is_some_and(|hidden| hidden.has_resigned && hidden.has_changed_log) {
+            self.lose(at, Variables::LOG);
+        }
         if self.hidden.values().all(Option::is_none) {
             self.blind_before = self.hidden_time(at);
             self.blind_since = None;

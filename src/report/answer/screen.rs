@@ -62,6 +62,10 @@ pub(crate) struct Answer<'a> {
     pub(crate) next: NextSteps<'a>,
 }
 
+/// A stall in the middle of a change hides a server for some milliseconds, and the rules see the result right afterwards. So
+/// the summary only mentions rules that were blind for at least this share of the time.
+const NOTABLE_SHARE: f64 = 0.01;
+
 impl Answer<'_> {
     pub(crate) fn text(&self) -> String {
         // Scripts match the verdicts, so only a terminal gets them wrapped. Indented rows are commands, or wrapped already.
@@ -179,7 +183,7 @@ impl Answer<'_> {
         let blind = blind.filter(|rule| rule.needs != Needs::Shards || summary.terms == Terms::Rust);
         let mut limited = Vec::from_iter(blind);
         let what = match (limited.len() as u64, off as u64) {
-            (0, 0) if partly_blind_rules(summary, chosen).is_empty() => return None,
+            (0, 0) if partly_blind_rules(summary, chosen, NOTABLE_SHARE).is_empty() => return None,
             (0, 0) => "Some rules could only check a part of the runs".to_owned(),
             (0, off) => format!("--rules has turned off {}", count(off, "rule")),
             (blind, 0) if summary.shown.is_silent() => {
@@ -193,7 +197,7 @@ impl Answer<'_> {
         };
         limited.extend(chosen.iter().filter(|rule| !unread_by(summary, rule).is_empty()));
         if limited.is_empty() {
-            limited.extend(chosen.iter().filter(|rule| off == 0 && summary.blind_share(rule).is_some()));
+            limited.extend(chosen.iter().filter(|rule| off == 0 && summary.blind_share(rule) >= Some(NOTABLE_SHARE)));
         }
         let missed = kinds_of_bugs(&limited).map(|kinds| format!(", so raftlab can miss bugs in {kinds}"));
         Some(format!("{what}{}; --verbose has details.", missed.unwrap_or_default()))

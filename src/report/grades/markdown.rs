@@ -63,7 +63,7 @@ fn not_watched(grade: &Grade) -> Vec<String> {
         return vec![];
     }
     let lack = |rule: Rule| Some(format!("{}, which needs {}", rule.name, summary.lack_of(&rule)?));
-    summary.not_watched().filter_map(lack).chain(partly_blind_rules(summary, RuleSet::ALL)).collect()
+    summary.not_watched().filter_map(lack).chain(partly_blind_rules(summary, RuleSet::ALL, 0.0)).collect()
 }
 
 /// Returns what the student may know about a submission. `replay` is the command that repeats runs at home.
