@@ -2,11 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
+use std::sync::LazyLock;
+
+use regex::Regex;
 
 use super::functions::without_comment;
 use super::line::Line;
 use super::listing::Listing;
 use crate::base::{OrderBy as _, SourcePlace};
+
+static RUST_ITEM: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r"^(?:pub\S* )?(?:struct|enum|const|static|type) (\w+)").expect("it is valid"));
 
 /// Comments, white space, and moves between the files of a folder are no changes.
 #[derive(Clone, Default, Debug)]
@@ -78,8 +84,8 @@ impl CodeChange {
                 continue;
             }
             change.folders.insert((*folder).to_owned());
-            if !name.is_empty() {
-                changed_lines(&before, &now).into_iter().for_each(|index| change.add_line(lines, index));
+            for index in changed_lines(&before, &now) {
+                if name.is_empty() { change.add_rust_item(lines, index) } else { change.add_line(lines, index) }
             }
         }
         change
@@ -107,6 +113,26 @@ impl CodeChange {
         let earlier = lines[..=index].iter().rev().take_while(|line| line.file == *file && line.number >= owner.first);
         let statement = earlier.filter(|line| line.syntax.has_statement).map(|line| line.number).next();
         self.declarations.last_mut().expect("it has just been added").statements.extend(statement);
+    }
+
+    /// A listing of Rust only knows functions, so this finds the type or the constant around a line outside of them.
+    fn add_rust_item(&mut self, lines: &[Line<'_>], index: usize) {
+        let Line { file, number, text, .. } = lines[index];
+        let begins_item = |line: &&Line<'_>| line.text.starts_with(char::is_alphabetic);
+        // An attribute at the margin comes before its item.
+        let head = if text.starts_with('#') {
+            lines[index..].iter().find(begins_item)
+        } else {
+            lines[..=index].iter().rfind(begins_item)
+        };
+        let head = head.filter(|head| head.file == file && file.ends_with(".rs"));
+        let Some(name) = head.and_then(|head| RUST_ITEM.captures(head.text)).map(|found| found[1].to_owned()) else {
+            return;
+        };
+        if !self.declarations.iter().any(|known| known.file == file && known.name == name) {
+            let (file, lines, statements) = (file.to_owned(), number..=number, BTreeSet::new());
+            self.declarations.push(ChangedDeclaration { file, name, is_function: false, lines, statements });
+        }
     }
 
     pub(crate) fn functions(&self) -> impl Iterator<Item = &ChangedDeclaration> {
@@ -195,6 +221,14 @@ mod tests {
     fn comments_layout_and_other_files_are_no_changes() {
         let change = change("src/b.rs", &OLD.replace("save();", "// Why.\n\n\tsave( ); // How.").replace('\n', "\r\n"));
         assert!(change.declarations.is_empty() && !change.touches_folder_of("src/b.rs"), "{change:?}");
+    }
+
+    #[test]
+    fn types_and_constants_have_their_names() {
+        let state = "use a::B;\n#[derive(Debug)]\npub(crate) struct State {\n    #[serde(skip)]\n    seen: u64,\n}\n";
+        let change = change("src/a.rs", &(OLD.replace("= 1", "= 2") + state));
+        assert_eq!(Vec::from_iter(change.declarations.iter().map(|one| &one.name)), ["LIMIT", "State"]);
+        assert_eq!(change.functions().count(), 0);
     }
 
     #[test]
