@@ -136,10 +136,9 @@ impl Explainer<'_> {
                 let only_cuts = |line: &Line<'_>| {
                     is_merge && line.is_in_helper() && !line.owner.has_message && !self.lengthens_log(step, line)
                 };
-                let callers = self.callers(statement);
-                // The caller of a function that raises an index has chosen that index, however short the caller is.
-                let has_chosen = !self.is_rust() && variable == Variable::Commit && callers.len() < statement.act.stack.len();
-                let stack = self.outside(callers, |line| line.is_in_setter() && !has_chosen || lacks_raft(line) || only_cuts(line));
+                let stack = self.outside(self.callers(statement), |line| {
+                    line.is_in_setter() || lacks_raft(line) || only_cuts(line)
+                });
                 choice(stack, change(statement, self.terms))
             }
             Selector::Decided(variable) => self.decision(step, changing(step, variable)?),
@@ -346,8 +345,13 @@ impl Explainer<'_> {
                 format!("{server} stored a reply to a request of term {old} here, and counted it in term {term}");
             return choice(self.outside(stack, Line::is_in_helper), says);
         }
-        let stack: Vec<SourcePlace> =
-            self.callers(statement).iter().chain(history.started.iter().take(2)).cloned().collect();
+        let callers = self.callers(statement);
+        // The caller of a shared setter has chosen the index, even if it has no condition of its own.
+        if !self.is_rust() && statement.changed(Variable::Commit).is_some() && callers.len() < statement.act.stack.len()
+        {
+            return choice(callers, says);
+        }
+        let stack: Vec<SourcePlace> = callers.iter().chain(history.started.iter().take(2)).cloned().collect();
         match stack.iter().position(|place| self.line_is(place, Line::is_guarded)) {
             Some(guarded) => choice(&stack[guarded..], says),
             None => choice(self.outside(&statement.act.stack, Line::is_in_helper), says),

@@ -121,8 +121,8 @@ impl<'a> Explainer<'a> {
         let record = self.service.filter(|record| !record.is_in_go)?;
         let snapshot = record.snapshot_with(second.server, first.index, second.at)?;
         // An Append that finds an empty key shows that the first execution is lost, too.
-        let has_lost_value =
-            write.name == "Append" && second.stored.is_some_and(|stored| stored.field.value.as_ref() == Some(&write.value));
+        let has_lost_value = write.name == "Append"
+            && second.stored.is_some_and(|stored| stored.field.value.as_ref() == Some(&write.value));
         if !has_lost_value && !history.has_skipped_a_copy() {
             return None;
         }

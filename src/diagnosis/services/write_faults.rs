@@ -182,7 +182,8 @@ impl<'a> Explainer<'a> {
         let is_renumbered = before.identity(write) != after.identity(write)
             && self.service.is_some_and(|record| !record.lab.has_groups());
         // No server can recognise a copy that looks like another operation.
-        let forgotten = if is_renumbered { None } else { self.forgotten_through_snapshot(history, write, [first, second]) };
+        let forgotten =
+            if is_renumbered { None } else { self.forgotten_through_snapshot(history, write, [first, second]) };
         let duty = match (is_renumbered, &forgotten) {
             (true, _) => Duty::NumberOperations,
             (false, Some(_)) => Duty::KeepState,

@@ -14,7 +14,8 @@ fn wall_clock_silence_and_lost_logs_are_named() {
         "let began = std::time::Instant::now();\nwhile began.elapsed().as_secs() < 600 { self.ctx.sleep(Duration::from_millis(50)).await; }",
     ];
     const PANICS_AT_ONCE: Edit = [RAFT, TICK, "assert!(TICK_MS == 0);"];
-    const USES_TRACING: Edit = ["src/main.rs", "mod raft;", "mod raft;\n#[cfg(any())]\nuse tracing::info;"];
+    const USES_TRACING: Edit =
+        ["src/main.rs", "mod raft;", "mod raft;\n#[cfg(any())]\nfn unused() { tracing::info!(\"up\"); }"];
     let own = ticker("causes");
 
     edit(&own, WAITS_FOR_WALL_CLOCK);
