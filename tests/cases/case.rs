@@ -1,5 +1,7 @@
 //! Reads the file of a case.
 
+use regex::Regex;
+
 use crate::expectation::Expectation;
 
 /// The options that each command gets, unless its case has them. With several workers, timing would decide which runs
@@ -7,6 +9,7 @@ use crate::expectation::Expectation;
 const DEFAULTS: [(&str, &str); 4] =
     [("--seed", "0x5eed"), ("-j", "1"), ("--color", "never"), ("--message-format", "json")];
 
+#[derive(Clone)]
 pub(crate) struct Case {
     pub(crate) what: String,
     /// The folder of the reference, below the root of the repository.
@@ -30,6 +33,12 @@ impl Case {
     /// Returns the expectation of the header `at`.
     pub(crate) fn first_line(&self) -> Option<&Expectation> {
         self.expectations.iter().find(|expectation| matches!(expectation, Expectation::BeginsAt(_)))
+    }
+
+    /// Returns the same case with another seed for its main command.
+    pub(crate) fn with_seed(&self, seed: u64) -> Case {
+        let option = Regex::new(r"--seed[ =]\S+").expect("it is a pattern");
+        Case { command: option.replace(&self.command, format!("--seed {seed}")).into_owned(), ..self.clone() }
     }
 
     pub(crate) fn parse(text: &str) -> Result<Case, String> {

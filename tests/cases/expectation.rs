@@ -7,6 +7,7 @@ use regex::{Regex, RegexBuilder};
 
 use crate::common::Ended;
 
+#[derive(Clone)]
 pub(crate) enum Expectation {
     /// The exit code is one of these, and raftlab itself does not panic.
     Exit(Vec<i32>),
@@ -23,6 +24,7 @@ pub(crate) enum Expectation {
 }
 
 /// A line of the patched solution.
+#[derive(Clone)]
 pub(crate) struct Place {
     file: String,
     line: usize,

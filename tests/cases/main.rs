@@ -26,6 +26,8 @@ const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 const SEED: &str = "1";
 const SAMPLE_ONE_IN: u32 = 24;
 
+const OTHER_SEEDS: [u64; 3] = [1, 2, 3];
+
 fn main() -> ExitCode {
     let mut trials = runner_tests::all();
     let folders = entries(&Path::new(ROOT).join("tests/cases"));
@@ -56,6 +58,10 @@ fn trials_of(folder: &Path, file: &Path) -> Vec<Trial> {
                 let (name, case) = (format!("{prefix}/{name}"), case.clone());
                 let trial = Trial::test(name.clone(), move || check_rewritten(&name, &case));
                 trials.push(trial.with_ignored_flag(!is_sampled));
+            }
+            if case.expectations.iter().any(|expectation| matches!(expectation, Expectation::PointsAt { .. })) {
+                let (name, case) = (format!("sweep_seeds/{name}"), case.clone());
+                trials.push(Trial::test(name.clone(), move || check_other_seeds(&name, &case)).with_ignored_flag(true));
             }
             trials.push(Trial::test(name.clone(), move || check(&name, &case)));
             trials
@@ -132,6 +138,30 @@ fn check_rewritten(name: &str, case: &Case) -> Result<(), Failed> {
     let expected = case.moved_line.as_ref().or(case.first_line());
     let results = expected.iter().map(|line| line.check(&ended, &solution.sources())).collect();
     verdict(case, &ended, results)
+}
+
+/// Another seed may miss the bug, but must not blame another function or say something false.
+fn check_other_seeds(name: &str, case: &Case) -> Result<(), Failed> {
+    let Some(solution) = solution_of(name, case)? else { return Ok(()) };
+    let expects_error =
+        case.expectations.iter().any(|one| matches!(one, Expectation::Exit(codes) if !codes.contains(&0)));
+    let mut failures = String::new();
+    for seed in OTHER_SEEDS {
+        let reseeded = case.with_seed(seed);
+        let ended = run(&reseeded, &solution, "")?;
+        let has_missed_bug =
+            expects_error && ended.code == Some(0) || first_line(&ended.stderr).is_none() && !expects_error;
+        let applies = |expectation: &&Expectation| match expectation {
+            Expectation::Never(_) => true,
+            Expectation::PointsAt { .. } => !has_missed_bug,
+            _ => false,
+        };
+        let results = case.expectations.iter().filter(applies).map(|one| one.check(&ended, &solution.sources()));
+        if let Err(failure) = verdict(&reseeded, &ended, results.collect()) {
+            failures += failure.message().unwrap_or_default();
+        }
+    }
+    if failures.is_empty() { Ok(()) } else { Err(failures.into()) }
 }
 
 fn verdict(case: &Case, ended: &Ended, results: Vec<Result<(), String>>) -> Result<(), Failed> {

@@ -53,7 +53,15 @@ impl Solution {
         std::fs::remove_dir_all(&package).expect("it is there");
         copy(&Path::new(ROOT).join("tests/golang/designs"), &package);
         solution.0.write("src/raft/choices.go", choices);
+        let (_, rest) = choices.split_once("termName = \"").expect("it is a choice");
+        let (name, _) = rest.split_once('"').expect("it is a string");
         solution
+            .with("raft/follower.go", "Term         int\n\t\tPrevLogIndex", &format!("{name} int\nPrevLogIndex"))
+            .with(
+                "raft/follower.go",
+                "isCurrent := rf.follow(args.Term)",
+                &format!("isCurrent := rf.follow(args.{name})"),
+            )
     }
 
     fn keep(&self, number: u64) {

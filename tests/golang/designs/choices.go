@@ -21,6 +21,15 @@ const (
 	// The value of votedFor without a vote. The servers follow it.
 	nobody = -1 // -1 | 0
 
+	// Which entry AppendEntries carries besides the new ones, so that the request has a second field called Term.
+	extraEntry = "none" // "none" | "previous" | "newest"
+	// What designs.rs calls the term of that request.
+	termName = "Term" // "Term" | "LeaderTerm" | "Epoch"
+	// Which server a reply names.
+	replyNames = "nobody" // "nobody" | "sender" | "receiver"
+	// Whether a second mutex is taken between the new term and the new role.
+	hasSecondLock = false // false | true
+
 	// What tells where the log begins. With "both", a field that a restart loses also does.
 	base       = "fields"  // "fields" | "entry" | "both"
 	wantsDummy = true      // true | false

@@ -16,6 +16,7 @@ type (
 	RequestVoteReply struct {
 		Term        int
 		VoteGranted bool
+		ServerId    int
 	}
 )
 
@@ -92,6 +93,7 @@ func voteFor(server int) int { return nobody + 1 + server }
 
 func (rf *Raft) campaign() {
 	rf.currentTerm++
+	rf.countChange()
 	rf.votedFor, rf.role = voteFor(rf.me), candidate
 	rf.persist()
 	index, term := rf.logEnd()
@@ -104,7 +106,8 @@ func (rf *Raft) campaign() {
 		rf.mu.Lock()
 		defer rf.mu.Unlock()
 		rf.seeTerm(reply.Term)
-		if reply.VoteGranted && rf.role == candidate && rf.currentTerm == args.Term {
+		isForUs := replyNames == "nobody" || replyNames == "sender" && reply.ServerId == peer || reply.ServerId == rf.me
+		if reply.VoteGranted && isForUs && rf.role == candidate && rf.currentTerm == args.Term {
 			if votes++; 2*votes > len(rf.peers) {
 				rf.lead()
 			}
@@ -119,6 +122,12 @@ func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
 	defer rf.endHandler()
 	rf.seeTerm(args.Term)
 	reply.Term = rf.currentTerm
+	switch replyNames {
+	case "sender":
+		reply.ServerId = rf.me
+	case "receiver":
+		reply.ServerId = args.CandidateId
+	}
 	index, term := rf.logEnd()
 	isUpToDate := args.LastLogTerm > term || args.LastLogTerm == term && args.LastLogIndex >= index
 	isFree := rf.votedFor == nobody || rf.votedFor == voteFor(args.CandidateId)

@@ -8,11 +8,13 @@ type (
 		PrevLogTerm  int
 		Entries      []Entry
 		LeaderCommit int
+		Extra        Entry
 	}
 	AppendEntriesReply struct {
 		Term          int
 		Success       bool
 		ConflictIndex int
+		ServerId      int
 	}
 	InstallSnapshotArgs struct {
 		Term              int
@@ -41,9 +43,18 @@ func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply
 	defer rf.endHandler()
 	isCurrent := rf.follow(args.Term)
 	reply.Term = rf.currentTerm
+	if replyNames == "sender" {
+		reply.ServerId = rf.me
+	}
+	prevTerm := args.PrevLogTerm
+	if extraEntry == "previous" {
+		prevTerm = args.Extra.Term
+	}
 	switch prev := args.PrevLogIndex - prevOffset; {
 	case !isCurrent:
-	case prev < rf.baseIndex() || rf.has(prev, args.PrevLogTerm):
+	case extraEntry == "newest" && args.Extra.Term > rf.currentTerm:
+		panic("a leader has an entry of a later term")
+	case prev < rf.baseIndex() || rf.has(prev, prevTerm):
 		rf.merge(prev, args.Entries)
 		rf.commitThrough(min(args.LeaderCommit, prev+len(args.Entries)))
 		reply.Success = true

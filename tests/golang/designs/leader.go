@@ -103,11 +103,20 @@ func (rf *Raft) request(peer int) func() bool {
 			return ok
 		}
 	}
-	args := AppendEntriesArgs{term, prev + prevOffset, rf.termAt(prev), slices.Clone(rf.log[rf.position(prev+1):]), rf.commitIndex}
+	entries := slices.Clone(rf.log[rf.position(prev+1):])
+	args := AppendEntriesArgs{term, prev + prevOffset, rf.termAt(prev), entries, rf.commitIndex, Entry{}}
+	switch extraEntry {
+	case "previous":
+		args.PrevLogTerm, args.Extra = 0, newEntry(prev, rf.termAt(prev), nil)
+	case "newest":
+		args.Extra = newEntry(last, rf.termAt(last), nil)
+	}
 	return func() bool {
 		var reply AppendEntriesReply
 		ok := rf.peers[peer].Call("Raft.AppendEntries", &args, &reply)
-		if ok {
+		if ok && replyNames == "sender" {
+			rf.hear(reply.ServerId, term, prev, last, reply)
+		} else if ok {
 			rf.hear(peer, term, prev, last, reply)
 		}
 		return ok

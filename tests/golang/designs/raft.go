@@ -60,6 +60,9 @@ type Raft struct {
 	commands    chan bool
 	hasCommits  *sync.Cond
 	commits     chan bool
+
+	statsMu sync.Mutex
+	changes int
 }
 
 // Make starts a server.
@@ -126,8 +129,19 @@ func (rf *Raft) eachPeer(do func(int)) {
 
 func (rf *Raft) seeTerm(term int) {
 	if term > rf.currentTerm {
-		rf.currentTerm, rf.votedFor, rf.role = term, nobody, follower
+		rf.currentTerm = term
+		rf.countChange()
+		rf.votedFor, rf.role = nobody, follower
 		rf.persist()
+	}
+}
+
+// countChange lets the goroutine stall halfway through a change.
+func (rf *Raft) countChange() {
+	if hasSecondLock {
+		rf.statsMu.Lock()
+		rf.changes++
+		rf.statsMu.Unlock()
 	}
 }
 
