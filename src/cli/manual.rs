@@ -130,8 +130,7 @@ mod commands {
     fn are_up_to_date() {
         let mut program = Args::command();
         program.build();
-        // `bugs` is for raftlab's authors, and has its own page in `labs/bugs`.
-        let is_listed = |command: &&Command| !["help", "bugs"].contains(&command.get_name());
+        let is_listed = |command: &&Command| command.get_name() != "help" && !command.is_hide_set();
         let mut commands: Vec<&Command> = program.get_subcommands().filter(is_listed).collect();
         // An option is only described at the first command that has it.
         commands.sort_by_key(|command| command.get_name() != "test");

@@ -11,13 +11,13 @@ pub(super) const DEFAULT_OUT: &str = "raftlab-grades";
 
 #[derive(clap::Args)]
 pub(crate) struct GradeArgs {
-    /// Folders, archives or single files of students. Or one folder or archive with the whole class, as Canvas, Gradescope
+    /// Directories, archives or single files of students. Or one directory or archive with the whole class, as Canvas, Gradescope
     /// or GitHub Classroom provide it.
     #[arg(value_name = "DIR|FILE", required_unless_present_any = ["prepare", "resume", "write_lab", "adjustment"])]
     pub(crate) submissions: Vec<PathBuf>,
 
     /// Grade these parts or tests. The default is everything in the lab files, the tests of the class in --out, or the four
-    /// parts of Raft. Without --edition, the hand-ins decide how parts are numbered.
+    /// parts of Raft. Without --edition, the submissions decide how parts are numbered.
     #[arg(long = "test", value_name = "PART|TEST,…", value_delimiter = ',')]
     pub(crate) tests: Vec<String>,
 
@@ -26,7 +26,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "NAME")]
     pub(crate) policy: Option<crate::lab::Preset>,
 
-    /// Deduct a percentage once if a rule is broken, or one of a group: `races=5`, `safety=10`, `heartbeat-rate=0`.
+    /// Deduct a percentage of the score if any run breaks a rule, or a group of rules: `races=5`, `safety=10`, `heartbeat-rate=0`.
     #[cfg(all(unix, feature = "grade"))]
     #[arg(long, value_name = "RULE=PERCENT", value_delimiter = ',', value_parser = parse_deduction)]
     pub(super) deduct: Vec<(crate::lab::Offence, crate::lab::Percent)>,
@@ -41,7 +41,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "RULE,…", allow_hyphen_values = true)]
     pub(crate) rules: Option<RuleSet>,
 
-    /// Complete single files and packages in Go with this repository of the course, and use the limits of its tester.
+    /// The Go skeleton that you handed out. raftlab uses its tester's limits, and takes from it the files that a submission leaves out.
     #[arg(long, value_name = "DIR")]
     pub(crate) skeleton: Option<PathBuf>,
 
@@ -49,7 +49,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, conflicts_with_all = ["prepare", "write_lab"])]
     pub(crate) reference_raft: bool,
 
-    /// Compile hand-ins with this version of Go, which Go downloads if necessary. The default is the version of the grades in
+    /// Compile submissions with this version of Go, which Go downloads if necessary. The default is the version of the grades in
     /// --out, or else the installed one.
     #[arg(long, value_name = "VERSION", conflicts_with = "write_lab")]
     pub(crate) go_version: Option<String>,
@@ -58,17 +58,17 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "FILE")]
     pub(super) roster: Option<PathBuf>,
 
-    /// Whose the hand-in is, or whose score to adjust: the name of a submission, or a name, login or ID from the roster.
+    /// The student who owns this submission, or whose score to adjust: the name of a submission, or a name, login or ID from the roster.
     #[arg(long, value_name = "NAME", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     #[arg(conflicts_with_all = ["prepare", "write_lab", "download_libraries", "partition"])]
     pub(super) student: Option<String>,
 
-    /// Change the score of --student by points or by a share: +2, -1.5 or -10%. This replaces earlier adjustments, and
-    /// `none` removes them. It stays when the class or the student is graded again, and keeps its share of a new maximum.
+    /// Change the score of --student by points or by a percentage: +2, -1.5 or -10%. This replaces earlier adjustments, and
+    /// `none` removes them. The adjustment survives regrading, and is scaled if the maximum changes.
     #[arg(long, value_name = "CHANGE", allow_hyphen_values = true, group = "adjustment", requires = "student")]
     pub(super) adjust: Option<String>,
 
-    /// Like --adjust, but name the score. This also works for a hand-in that raftlab cannot grade, and for a student of
+    /// Set the score of --student. This also works for a submission that raftlab cannot grade, and for a student of
     /// the roster who has none.
     #[arg(long, value_name = "POINTS", group = "adjustment", requires = "student")]
     pub(super) set_score: Option<String>,
@@ -77,8 +77,8 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "TEXT", requires = "adjustment")]
     pub(super) reason: Option<String>,
 
-    /// Add this adjustment to the earlier ones, instead of replacing them. A score that is set applies first, then points, then
-    /// shares. Only the result is limited to the maximum.
+    /// Add this adjustment to the earlier ones, instead of replacing them. A score from --set-score applies first, then points,
+    /// then percentages. Only the result is limited to the maximum.
     #[arg(long, requires = "adjustment")]
     pub(super) keep_adjustments: bool,
 
@@ -94,19 +94,19 @@ pub(crate) struct GradeArgs {
     #[arg(long, conflicts_with_all = ["prepare", "write_lab", "download_libraries"])]
     pub(crate) dry_run: bool,
 
-    /// If it is unclear whether the command should change an earlier decision about the class, keep that decision.
+    /// Keep the stored settings of the class where this command conflicts with them. raftlab tells you when you need this option.
     #[arg(long)]
     pub(super) keep_decisions: bool,
 
-    /// Apply all options and lab files to the whole class, even if they undo an earlier decision.
+    /// Overwrite the stored settings of the class with this command's options and lab files. raftlab tells you when you need this option.
     #[arg(long, conflicts_with = "keep_decisions")]
     pub(super) change_decisions: bool,
 
-    /// Grade these hand-ins even if later ones have replaced them.
+    /// Grade these submissions even if later submissions replaced them.
     #[arg(long, requires = "submissions", requires = "resume")]
     pub(super) restore: bool,
 
-    /// Grade only this slice of the submissions, for example slice:2/8. `raftlab merge` merges the slices. `auto` reads the
+    /// Grade only this machine's share of the submissions, for example slice:2/8. `raftlab merge` merges the slices. `auto` reads the
     /// slice from the variables of Slurm, Kubernetes or the CI system.
     #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition)]
     pub(crate) partition: Option<Partition>,
@@ -116,7 +116,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "FILE", conflicts_with_all = ["submissions", "labs", "prepare", "resume"])]
     pub(crate) write_lab: Option<PathBuf>,
 
-    /// Do not grade raftlab's own reference first.
+    /// Skip the check of this machine, which grades raftlab's reference solution first.
     #[arg(long)]
     pub(super) no_self_check: bool,
 
@@ -133,7 +133,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "FILE")]
     pub(super) secret: Option<PathBuf>,
 
-    /// Write the grades to this folder.
+    /// Write the grades to this directory.
     #[arg(long, default_value = DEFAULT_OUT, value_name = "DIR")]
     pub(crate) out: PathBuf,
 
@@ -145,7 +145,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
     pub(crate) time_budget: Option<std::time::Duration>,
 
-    /// Continue an interrupted command. Submissions that have changed are graded again. Without submissions, compute the
+    /// Continue or update the grades in --out. Only new, changed and unfinished submissions run. Without submissions, compute the
     /// grades from the stored runs, with another policy, the points of --lab, or only the tests of --lab and --test.
     #[arg(long)]
     pub(crate) resume: bool,
@@ -166,12 +166,12 @@ pub(crate) struct GradeArgs {
     #[arg(long, default_value = "4GiB", value_name = "SIZE", value_parser = parse_memory)]
     pub(super) memory: u64,
 
-    /// Build submissions in Rust with the raftlab in this folder. The default is the clone around the current folder, or
+    /// Build submissions in Rust with the raftlab in this directory. The default is the clone around the current directory, or
     /// the clone that this program was built from. If there is neither, give this option.
     #[arg(long, value_name = "PATH")]
     pub(crate) raftlab: Option<PathBuf>,
 
-    /// Keep compiled libraries in this folder.
+    /// Keep compiled libraries in this directory.
     #[arg(long, value_name = "DIR")]
     pub(crate) cache: Option<PathBuf>,
 
@@ -179,7 +179,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, conflicts_with = "submissions")]
     pub(crate) prepare: bool,
 
-    /// Only download the libraries that the hand-ins in Go need. None of their code runs. Grading itself stays offline.
+    /// Only download the libraries that the Go submissions need. None of their code runs. Grading itself stays offline.
     #[arg(long, requires = "submissions", conflicts_with_all = ["prepare", "resume"])]
     pub(crate) download_libraries: bool,
 
@@ -216,7 +216,7 @@ impl GradeArgs {
         self.submissions.is_empty() && self.student.is_some()
     }
 
-    /// Returns whether the command writes the score of one hand-in for an autograder.
+    /// Returns whether the command writes the score of one submission for an autograder.
     pub(crate) fn is_for_autograder(&self) -> bool {
         self.gradescope.is_some() || self.classroom.is_some()
     }

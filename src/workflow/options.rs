@@ -13,12 +13,12 @@ use crate::runner::{Manifest, Rules, Slice};
 /// Which labs there are.
 #[derive(clap::Args, Clone)]
 pub(crate) struct LabArgs {
-    /// Number the parts as in this year. Since 2024, Raft is lab 3. The default is the year of the Go solution in the
-    /// current folder, or 2023.
+    /// Use the lab numbers of this year. Raft is lab 2 until 2023, and lab 3 since 2024. The default is the year of the Go solution in the
+    /// current directory, or 2023.
     #[arg(long, value_name = "YEAR", value_parser = parse_year)]
     pub(crate) edition: Option<Year>,
 
-    /// Read a part from this file instead of the course's labs. Can be repeated.
+    /// Use the tests in this file instead of the course's tests. Can be repeated.
     #[arg(long = "lab", value_name = "FILE")]
     pub(crate) labs: Vec<PathBuf>,
 }
@@ -47,7 +47,7 @@ impl LabArgs {
 /// Which implementation is tested, if the program can test several.
 #[derive(clap::Args, Clone, Default)]
 pub(crate) struct SubjectArgs {
-    /// Test the Go solution in this folder. The default is the solution in, below or around the current folder.
+    /// Test the Go solution in this directory. The default is the solution in, below or around the current directory.
     #[arg(long, value_name = "DIR")]
     pub(crate) go: Option<PathBuf>,
 
@@ -55,7 +55,7 @@ pub(crate) struct SubjectArgs {
     #[arg(long, value_name = "FILE", conflicts_with = "go")]
     pub(crate) wasm: Option<PathBuf>,
 
-    /// Test raftlab's own implementation, even in a crate or with Go code nearby.
+    /// Test raftlab's built-in reference solution instead of your code.
     #[arg(long, conflicts_with_all = ["go", "wasm", "go_version"])]
     pub(crate) reference: bool,
 
@@ -63,7 +63,8 @@ pub(crate) struct SubjectArgs {
     #[arg(long, conflicts_with_all = ["reference", "wasm"])]
     pub(crate) reference_raft: bool,
 
-    /// Compile the solution with this version of Go, which Go downloads if necessary. With another one, a seed gives another run.
+    /// Compile the solution with this version of Go, which Go downloads if necessary. The same seed gives a different run with
+    /// each version.
     #[arg(long, value_name = "VERSION", conflicts_with = "wasm")]
     pub(crate) go_version: Option<String>,
 }
@@ -100,12 +101,12 @@ pub(crate) fn parse_year(text: &str) -> Result<Year, String> {
 /// Which rules are checked, and what happens if a run breaks one.
 #[derive(clap::Args, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct RulesArgs {
-    /// Rules to check, in addition to the checks of each test: `all` (the default), `course` for the course's requirements,
-    /// `none`, or names from `raftlab list --rules`. A `-` removes a rule: all,-heartbeat-rate.
+    /// Which rules of the Raft paper to check, besides each test's own assertions: `all` (the default), `course` for the
+    /// course's requirements, `none`, or names from `raftlab list --rules`. A `-` removes a rule: all,-heartbeat-rate.
     #[arg(long = "rules", value_name = "RULE,…", allow_hyphen_values = true)]
     watching: Option<RuleSet>,
 
-    /// Let warnings fail a run, as errors do.
+    /// Treat warnings as errors.
     #[arg(long)]
     strict: bool,
 
@@ -114,7 +115,7 @@ pub(crate) struct RulesArgs {
     stop_at_error: bool,
 
     /// Continue a run after an error. This is the default.
-    #[arg(long, overrides_with = "stop_at_error")]
+    #[arg(long, hide = true, overrides_with = "stop_at_error")]
     keep_going: bool,
 }
 
@@ -146,28 +147,30 @@ impl From<RulesArgs> for Rules {
 /// What a campaign is compared with.
 #[derive(clap::Args, Clone)]
 pub(crate) struct GateArgs {
-    /// Compare the campaign with this baseline or campaign folder. The exit code is 5 if anything got worse.
+    /// Compare the results with this baseline file, or with the results in this directory. The exit code is 5 if anything got worse.
     #[arg(long, value_name = "FILE", group = "compared")]
     pub(crate) baseline: Option<PathBuf>,
 
     /// Compare the solution with this revision of its Git repository, such as main. The problems of that revision pass.
-    #[arg(long, value_name = "REVISION", group = "compared")]
+    #[arg(long, hide = true, value_name = "REVISION", group = "compared")]
     #[arg(conflicts_with_all = ["save_baseline", "until_failure", "until_new", "time_budget", "fail_fast", "max_fail", "failed"])]
     pub(crate) against: Option<String>,
 
-    /// Spend about this much CPU time on further runs that test the changed code, or show whether a problem is new. The default is 60s.
-    #[arg(long, value_name = "TIME", requires = "against", value_parser = humantime::parse_duration)]
+    /// After the first runs, spend about this much CPU time on testing the changed code and on finding out whether a problem is
+    /// new. The default is 60s.
+    #[arg(long, hide = true, value_name = "TIME", requires = "against", value_parser = humantime::parse_duration)]
     pub(crate) search_budget: Option<std::time::Duration>,
 
-    /// Let the problems of the baseline pass. Only a new or more frequent one, or a worse figure, fails the command.
+    /// Accept the problems that the baseline also has. The command then only fails for a new or more frequent problem, or for a
+    /// worse metric.
     #[arg(long, requires = "compared")]
     pub(crate) allow_known: bool,
 
-    /// Save this campaign as a baseline, and create its folder. The file is compressed if its name ends in .zst.
+    /// Save the results as a baseline, for later comparisons. The file is compressed if its name ends in .zst.
     #[arg(long, value_name = "FILE")]
     pub(crate) save_baseline: Option<PathBuf>,
 
-    /// Read from this file what counts as worse. The default is ci/gate.toml, or built-in values.
+    /// Read the thresholds for metrics from this file. The default is ci/gate.toml, or built-in values.
     #[arg(long, value_name = "FILE", requires = "compared")]
     pub(crate) gate: Option<PathBuf>,
 

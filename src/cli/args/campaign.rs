@@ -11,8 +11,8 @@ use crate::workflow::options::{
 
 #[derive(clap::Args)]
 pub(in crate::cli) struct TestArgs {
-    /// Parts (2C), tests (2C/figure8-unreliable), course names (TestFigure8Unreliable2C) or `all`. The default is `all`. With
-    /// files of your own (mine.toml), these are the tests in them. `raftlab explain steps` describes such files.
+    /// What to run: lab parts (2C), tests (2C/figure8-unreliable), the course's names of tests (TestFigure8Unreliable2C), or
+    /// your own test files (mine.toml). The default is `all`. `raftlab explain steps` describes test files.
     #[arg(value_name = "PART|TEST|FILE")]
     pub(in crate::cli) names: Vec<String>,
 
@@ -20,16 +20,15 @@ pub(in crate::cli) struct TestArgs {
     #[arg(short = 'k', long = "filter", value_name = "REGEX", help_heading = "Tests and runs")]
     pub(in crate::cli) filter: Option<String>,
 
-    /// Add raftlab's own tests that need nothing of later parts. For 3B, these are the tests of 3X without crashes.
+    /// Also run raftlab's extra fault-injection tests for these parts. For example, 3B gets the tests of 3X that need no crashes.
     #[arg(long, help_heading = "Tests and runs")]
     pub(in crate::cli) with_x_tests: bool,
 
-    /// Number of runs per test. The default is 100, or no limit with --until-failure and --until-new. With --against, it is
-    /// 1 for a long test, and up to 5 for a short one.
+    /// Number of runs per test. The default is 100, or no limit with --until-failure and --until-new.
     #[arg(short = 'n', long, value_name = "N", value_parser = parse_positive::<u64>, help_heading = "Tests and runs")]
     pub(in crate::cli) iterations: Option<u64>,
 
-    /// The seed of the campaign: a number, or `random`. The default is 0x5eed.
+    /// The number from which the seeds of all runs are derived, or `random`. The default is 0x5eed.
     #[arg(long, value_name = "SEED", value_parser = parse_seed, help_heading = "Tests and runs")]
     pub(in crate::cli) seed: Option<SeedChoice>,
 
@@ -37,12 +36,12 @@ pub(in crate::cli) struct TestArgs {
     #[arg(short, long, value_name = "N", value_parser = parse_jobs, help_heading = "Tests and runs")]
     pub(in crate::cli) jobs: Option<u16>,
 
-    /// Repeat the failures of the last campaign, or of the one in DIR, and continue if all of them pass. Tests, iterations
-    /// and other options are the same as there unless you change them.
+    /// First rerun the runs that failed in the last campaign, or in the campaign in DIR. If they all pass, continue with the
+    /// other runs. Tests, iterations and options come from that campaign unless you change them.
     #[arg(long, value_name = "DIR", num_args = 0..=1, require_equals = true, conflicts_with = "resume", help_heading = "Tests and runs")]
     pub(in crate::cli) failed: Option<Option<PathBuf>>,
 
-    /// Only go back to earlier problems, until each is seen again or counts as fixed, however long that takes.
+    /// Only rerun the tests of earlier problems, until each problem reappears or is confirmed as fixed.
     #[arg(long, hide = true, help_heading = "Tests and runs")]
     pub(in crate::cli) confirm: bool,
 
@@ -50,13 +49,13 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, hide = true, help_heading = "Tests and runs")]
     pub(in crate::cli) no_cache: bool,
 
-    /// Repeat every run to check that it only depends on the seed. Without this option, raftlab checks the first run of
-    /// each test, unless it is an expensive one in Go.
+    /// Execute every run twice, to check that it depends only on its seed. By default, raftlab does this for the first run of
+    /// each test, except for expensive Go tests.
     #[arg(long, help_heading = "Tests and runs")]
     pub(in crate::cli) check_determinism: bool,
 
-    /// Repeat no run, not even the first one of a test, and do not search for the source lines of failures. This saves up to
-    /// half of a short campaign whose verdict is all that matters.
+    /// Only decide whether the runs pass, without finding source lines or checking determinism. This saves up to half the time
+    /// of a short campaign.
     #[arg(long, conflicts_with = "check_determinism", help_heading = "Tests and runs")]
     pub(in crate::cli) verdict_only: bool,
 
@@ -74,18 +73,19 @@ pub(in crate::cli) struct TestArgs {
     pub(in crate::cli) fail_fast: bool,
 
     /// Continue after failures. This is the default.
-    #[arg(long, help_heading = "When to stop")]
+    #[arg(long, hide = true, help_heading = "When to stop")]
     pub(in crate::cli) no_fail_fast: bool,
 
     /// Stop after N failures.
     #[arg(long, value_name = "N", conflicts_with = "no_fail_fast", value_parser = parse_positive::<u64>, help_heading = "When to stop")]
     pub(in crate::cli) max_fail: Option<u64>,
 
-    /// Run tests until one fails, or until --max-fail is reached. Earlier failures and cheap, productive tests come first.
+    /// Run tests until one fails, or until --max-fail is reached. Runs that failed before come first, then quick tests that
+    /// often find bugs.
     #[arg(long, conflicts_with_all = ["fail_fast", "no_fail_fast"], help_heading = "When to stop")]
     pub(in crate::cli) until_failure: bool,
 
-    /// Run tests until one has an error that the solution's last results did not have. The known ones are only counted.
+    /// Run until an error appears that `raftlab problems` does not already list.
     #[arg(
         long,
         conflicts_with_all = ["fail_fast", "no_fail_fast", "max_fail", "until_failure", "failed", "verdict_only"],
@@ -93,21 +93,20 @@ pub(in crate::cli) struct TestArgs {
     )]
     pub(in crate::cli) until_new: bool,
 
-    /// Start no new runs after this time, for example 10m. The order is that of --until-failure.
+    /// Start no new runs after this time, for example 10m. The most promising runs come first, as with --until-failure.
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, help_heading = "When to stop")]
     pub(in crate::cli) time_budget: Option<std::time::Duration>,
 
-    /// Abort a run if its code runs for this long in real time without waiting for anything.
+    /// Abort a run as an endless loop if your code runs for this long in real time without waiting.
     #[arg(long, default_value = "30s", value_name = "TIME", value_parser = humantime::parse_duration, help_heading = "When to stop")]
     pub(in crate::cli) stuck_after: std::time::Duration,
 
-    /// At the end, shrink one run of each of the first five problems to a small test. Each gets up to a minute. The tests go
-    /// to the folder with the results.
+    /// At the end, run `raftlab shrink` for each of the first five problems. That takes up to a minute per problem, and stores
+    /// the short tests with the results.
     #[arg(long, help_heading = "Traces and results")]
     pub(in crate::cli) shrink: bool,
 
-    /// Write a cover profile of a Go solution for `go tool cover`, and name the code that no run has reached. The default file
-    /// is cover.out. The runs stay the same.
+    /// List the Go code that no run reached, and write a profile for `go tool cover`. The default file is cover.out.
     #[arg(long, value_name = "FILE", num_args = 0..=1, require_equals = true, default_missing_value = crate::workflow::folders::runs::COVERAGE)]
     #[arg(conflicts_with = "resume", overrides_with = "coverage", help_heading = "Traces and results")]
     pub(in crate::cli) coverage: Option<PathBuf>,
@@ -124,7 +123,7 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, default_value = "4GiB", value_name = "SIZE", value_parser = parse_size, help_heading = "Traces and results")]
     pub(in crate::cli) trace_budget: u64,
 
-    /// Write results to this folder instead of a new one in raftlab-runs.
+    /// Write results to this directory instead of a new one in raftlab-runs.
     #[arg(long, value_name = "DIR", help_heading = "Traces and results")]
     pub(in crate::cli) out: Option<PathBuf>,
 
@@ -132,7 +131,7 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, requires = "out", help_heading = "Traces and results")]
     pub(in crate::cli) resume: bool,
 
-    /// Run only this slice of the campaign, for example slice:2/8. `raftlab merge` merges the slices. `auto` reads the slice from
+    /// Run only this machine's share of the runs, for example slice:2/8. `raftlab merge` combines the results. `auto` reads the slice from
     /// the variables of Slurm, Kubernetes or the CI system.
     #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition, help_heading = "Traces and results")]
     pub(in crate::cli) partition: Option<Partition>,
@@ -161,20 +160,22 @@ impl TestArgs {
     }
 }
 
-/// Adapts the help of an option of `raftlab test` to `raftlab check`, which refuses those that it hides.
+/// Adapts the help of an option of `raftlab test` to `raftlab check`, and hides the options that `check` refuses.
 pub(super) fn for_check(option: clap::Arg) -> clap::Arg {
     match option.get_id().as_str() {
         "names" => option.help(
             "Parts, tests or files of your own, as for `raftlab test`. The default is all labs that you have started",
         ),
-        "iterations" => option.help(
-            "Run each test at most N times, apart from the runs that have shown earlier problems. The default is 100",
-        ),
+        "iterations" => {
+            option.help("Run each test at most N times, not counting reruns of earlier failures. The default is 100")
+        }
         "with_x_tests" => {
-            option.help("Add all of raftlab's own tests that apply to these parts, even the expensive ones")
+            option.help("Run all of raftlab's extra fault-injection tests for these parts, even the slow tests")
         }
         "time_budget" => option.help("Start no new runs after this time, for example 10m"),
-        "no_fail_fast" => option.help("Run all tests, even if the first problem of the last check is still there"),
+        "no_fail_fast" => {
+            option.hide(false).help("Run all tests, even if the first problem of the last check is still there")
+        }
         "confirm" | "no_cache" => option.hide(false),
         "failed" | "until_failure" | "until_new" | "resume" | "partition" | "baseline" | "allow_known"
         | "save_baseline" | "against" | "search_budget" | "gate" => option.hide(true),
@@ -189,12 +190,12 @@ pub(super) fn for_gate(option: clap::Arg) -> clap::Arg {
             "Parts, tests or files of your own, as for `raftlab test`. The default is all parts that you have started",
         ),
         "iterations" => {
-            option.help("Run each test N times on both sides. By default, short tests get more runs than long ones")
+            option.help("Run each test exactly N times with both versions. By default, the gate chooses the runs that best test your change")
         }
-        "against" => option.help("Compare with this revision, or with the last one before it that compiles"),
+        "against" => option.hide(false).help("Compare with this Git revision instead of the previous commit. If it does not compile, the gate takes an earlier commit"),
         "with_x_tests" => for_check(option),
         "no_cache" => option.hide(false).help("Run the tests even if the same code has already passed the gate"),
-        "search_budget" | "gate" => option.requires(clap::builder::Resettable::Reset),
+        "search_budget" | "gate" => option.hide(false).requires(clap::builder::Resettable::Reset),
         "failed" | "until_failure" | "until_new" | "baseline" | "allow_known" | "save_baseline" | "time_budget"
         | "fail_fast" | "no_fail_fast" | "max_fail" => option.hide(true),
         _ => option,
@@ -215,12 +216,12 @@ pub(in crate::cli) struct WatchArgs {
     #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
     pub(in crate::cli) jobs: Option<u16>,
 
-    /// Look at the files twice a second, for a folder whose changes the system does not report. On Linux, raftlab does this by
+    /// Check the files twice a second, in case raftlab misses your saves. On Linux, raftlab does this by
     /// itself on network file systems, and for Windows' drives in WSL 2.
     #[arg(long)]
     pub(in crate::cli) poll: bool,
 
-    /// Watch the Go solution in this folder. The default is the solution in, below or around the current folder.
+    /// Watch the Go solution in this directory. The default is the solution in, below or around the current directory.
     #[arg(long, value_name = "DIR")]
     pub(in crate::cli) go: Option<PathBuf>,
 
@@ -242,7 +243,7 @@ pub(in crate::cli) struct OutputArgs {
     #[arg(short, long, conflicts_with = "verbose", help_heading = "Output")]
     pub(in crate::cli) quiet: bool,
 
-    /// Show every run, and all details of each cause.
+    /// Show every run, and all details of each problem.
     #[arg(short, long, help_heading = "Output")]
     pub(in crate::cli) verbose: bool,
 
@@ -251,7 +252,7 @@ pub(in crate::cli) struct OutputArgs {
     #[arg(value_parser = parse_positive::<usize>, help_heading = "Output")]
     pub(in crate::cli) prints: Option<usize>,
 
-    /// Show no progress bar, and no lines about the progress without a terminal.
+    /// Show no progress bar or progress lines.
     #[arg(long, help_heading = "Output")]
     pub(in crate::cli) no_progress: bool,
 }

@@ -2,6 +2,7 @@
 
 mod campaign;
 mod others;
+mod overview;
 mod questions;
 mod results;
 mod run;
@@ -20,13 +21,13 @@ const EXIT_CODES: &str = "\
 Exit codes:
     0  passed                     3  raftlab or its environment failed
     1  an error was found         4  nothing was selected
-    2  wrong usage or input       5  worse than the baseline
+    2  wrong usage or input       5  a metric is worse, or a warning is new
                                 130  interrupted";
 
-/// Test implementations of the MIT 6.824 / 6.5840 Raft labs in deterministic virtual time.
+/// Test your solution to the MIT 6.5840 (6.824) Raft labs on a simulated clock.
 #[derive(Parser)]
 #[command(name = "raftlab", version, long_version = version::LONG.as_str(), after_help = EXIT_CODES, infer_subcommands = true)]
-#[command(mut_subcommands = short_help::shortened)]
+#[command(mut_subcommands = short_help::shortened, defer = overview::with_groups)]
 pub(super) struct Args {
     /// When to use colours.
     #[arg(long, value_enum, default_value_t, global = true, value_name = "WHEN")]
@@ -47,30 +48,30 @@ pub(super) enum ColorChoice {
 
 #[derive(Subcommand)]
 pub(super) enum Command {
-    /// Create a crate with a skeleton of the labs.
+    /// Create a Rust crate with a skeleton of the labs.
     New(NewArgs),
-    /// Find out in minutes whether a solution passes, and what is wrong with it.
+    /// Test your solution, and show which bug to fix first.
     ///
-    /// Runs each of the course's tests once, part by part. Then it spends a fixed amount of work on more seeds and on
-    /// raftlab's own tests. The same solution always gets the same runs.
+    /// Runs each of the course's tests once, part by part. Then it tries more seeds and raftlab's extra fault-injection
+    /// tests. After an edit, it first reruns the runs that failed before, to tell you whether your fix works.
     #[command(mut_args = campaign::for_check)]
     Check(Box<TestArgs>),
-    /// Run tests many times.
+    /// Run each test many times, with different timings.
     Test(Box<TestArgs>),
-    /// Fail if something has stopped working since the last commit with other code.
+    /// Compare your code with its previous commit; fail on regressions.
     ///
-    /// Runs the parts that you have started with both versions. Old problems and unwritten code pass.
+    /// Runs both versions with the same seeds, on the lab parts that you have started. Old bugs and unwritten code do not fail the gate.
     #[command(mut_args = campaign::for_gate)]
     Gate(Box<TestArgs>),
-    /// Test a solution whenever a file is saved, and show the first failure.
+    /// Check your solution again whenever you save a file.
     Watch(Box<WatchArgs>),
-    /// Show how raftlab builds and reads a Go solution, and why it cannot read something.
+    /// Show how raftlab builds a Go solution and reads its state.
     Doctor(DoctorArgs),
-    /// List the open problems, with the numbers that `replay` takes. This runs nothing.
+    /// List the open problems, with the numbers that `replay` takes.
     Problems(ProblemsArgs),
-    /// Repeat one run and print its trace.
+    /// Rerun a failure, and show its events, variables or statements.
     Replay(Box<ReplayArgs>),
-    /// Find the smallest scenario that fails like a run, and write it as a test.
+    /// Reduce a failing run to a short test that fails in the same way.
     Shrink(ShrinkArgs),
     /// Print a stored trace.
     Show(ShowArgs),
@@ -78,23 +79,24 @@ pub(super) enum Command {
     View(DiagramArgs),
     /// Grade the submissions of a class.
     Grade(Box<GradeArgs>),
-    /// Merge the slices of a campaign, or of a class, that several machines have run.
+    /// Combine results or grades from several machines.
     Merge(MergeArgs),
-    /// Write reports about a finished campaign.
+    /// Write JUnit, Markdown or HTML reports from stored results.
     Report(ReportArgs),
-    /// Compare two campaigns.
+    /// Compare two sets of stored results, or baselines.
     Compare(CompareArgs),
-    /// Search the traces of a campaign.
+    /// Search the traces of your last test command.
     Grep(GrepArgs),
-    /// Remove the campaigns in raftlab-runs, and the cache of compiled solutions.
+    /// Remove stored results and the cache of compiled solutions.
     ///
-    /// Only removes what raftlab has written. Grades, baselines, shrunk tests and campaigns in other places stay.
+    /// Only removes files that raftlab wrote, in raftlab-runs and in its cache. Grades, baselines, shrunk tests and results in other places stay.
     Clean(CleanArgs),
     /// List all tests or all rules.
     List(ListArgs),
-    /// Explain a part, test, rule, check, outcome or mistake, or how to write your own tests.
+    /// Explain a lab part, a test, a rule or a common bug.
     Explain(ExplainArgs),
     /// Measure which known bugs the tests find. Needs a clone of raftlab's repository.
+    #[command(hide = true)]
     Bugs(BugsArgs),
     /// Print a completion script for a shell.
     Completions {

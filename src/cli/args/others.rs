@@ -13,16 +13,16 @@ pub(in crate::cli) enum Language {
 
 #[derive(clap::Args)]
 pub(in crate::cli) struct NewArgs {
-    /// The crate's folder, which must be new or empty. It gives the crate its name.
+    /// The crate's directory, which must be new or empty. It gives the crate its name.
     #[arg(value_name = "DIR")]
     pub(in crate::cli) folder: PathBuf,
 
-    /// Depend on the raftlab in this folder. The default is the Git commit that this program was built from, if
+    /// Depend on the raftlab in this directory. The default is the Git commit that this program was built from, if
     /// that is known, or else its clone.
     #[arg(long, value_name = "PATH")]
     pub(in crate::cli) raftlab: Option<PathBuf>,
 
-    /// Write the reference implementation instead of a skeleton.
+    /// Write raftlab's complete reference solution instead of a skeleton.
     #[arg(long)]
     pub(in crate::cli) solution: bool,
 
@@ -34,7 +34,7 @@ pub(in crate::cli) struct NewArgs {
 
 #[derive(clap::Args)]
 pub(in crate::cli) struct DoctorArgs {
-    /// Examine the Go solution in this folder. The default is the solution in, below or around the current folder.
+    /// Examine the Go solution in this directory. The default is the solution in, below or around the current directory.
     #[arg(long, value_name = "DIR")]
     pub(in crate::cli) go: Option<PathBuf>,
 
@@ -65,13 +65,13 @@ pub(in crate::cli) struct ListArgs {
 
 #[derive(clap::Args)]
 pub(in crate::cli) struct ExplainArgs {
-    /// A part (2C), a test (figure8-unreliable), a rule (election safety), a check (one), an outcome (stuck), a mistake
-    /// (vote-not-persisted), or `steps` for the language of your own tests. Without a name, list all names.
+    /// A lab part (2C), a test (figure8-unreliable), a rule (election safety), an assertion of a test (one), an outcome
+    /// (stuck), a common bug (vote-not-persisted), or `steps` for the language of test files. Without a name, list all names.
     #[arg(value_name = "NAME")]
     pub(in crate::cli) name: Vec<String>,
 
-    /// Number the parts as in this year. Since 2024, Raft is lab 3. The default is the year of the Go solution in the
-    /// current folder, or 2023.
+    /// Use the lab numbers of this year. Raft is lab 2 until 2023, and lab 3 since 2024. The default is the year of the Go solution in the
+    /// current directory, or 2023.
     #[arg(long, value_name = "YEAR", value_parser = parse_year)]
     pub(in crate::cli) edition: Option<Year>,
 }
@@ -90,11 +90,11 @@ pub(in crate::cli) struct BugsArgs {
     #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
     pub(in crate::cli) jobs: Option<u16>,
 
-    /// The clone of raftlab's repository. The default is the one around the current folder.
+    /// The clone of raftlab's repository. The default is the one around the current directory.
     #[arg(long, value_name = "DIR")]
     pub(in crate::cli) root: Option<PathBuf>,
 
-    /// Compile raftlab and its libraries in this folder, which can be that of `raftlab grade`. The default is in the
+    /// Compile raftlab and its libraries in this directory, which can be that of `raftlab grade`. The default is in the
     /// repository's `target`.
     #[arg(long, value_name = "DIR")]
     pub(in crate::cli) cache: Option<PathBuf>,

@@ -8,14 +8,15 @@ const OF_TRACE: [&str; 9] =
     ["field", "until", "states", "prints", "columns", "only", "ignore", "client", "check_determinism"];
 
 #[derive(clap::Args)]
-#[command(next_help_heading = "Questions about your code (--server and --to choose another place than the problem)")]
+#[command(next_help_heading = "Replay debugging (--server and --to choose another server or time)")]
 #[command(group = clap::ArgGroup::new("question").args(["writes", "code", "line", "goroutines"]).conflicts_with_all(OF_TRACE))]
 pub(in crate::cli) struct QuestionArgs {
-    /// Who wrote this? Show the last changes of a field, such as `rf.nextIndex[0]` or `kv.data`.
+    /// Show the last changes of a field, and the lines that made them. Name a field such as `rf.nextIndex[0]` or `kv.data`.
     #[arg(long, value_name = "FIELD")]
     pub(in crate::cli) writes: Vec<String>,
 
-    /// What did the code do? Show the statements of the problem, of a message such as AppendEntries#91, or at a time such as 4.1.
+    /// Show the statements that ran, with their values. The default is the step that went wrong; you can also name a message
+    /// such as AppendEntries#91, or a time such as 4.1.
     #[arg(long, value_name = "MESSAGE|TIME", value_parser = parse_subject, conflicts_with = "from")]
     pub(in crate::cli) code: Option<Option<CodeSubject>>,
 
@@ -23,19 +24,19 @@ pub(in crate::cli) struct QuestionArgs {
     #[arg(long, requires = "code", conflicts_with_all = ["writes", "line"])]
     pub(in crate::cli) sender: bool,
 
-    /// What was true here? Show the local variables each time before a line ran, such as raft.go:212.
+    /// Show the local variables each time a line of Go was about to run, such as raft.go:212.
     #[arg(long, value_name = "FILE:LINE")]
     pub(in crate::cli) line: Option<String>,
 
-    /// With --line, also show this expression in Go, such as `len(rf.log)`.
+    /// With --line, also show the value of this Go expression, such as `len(rf.log)`.
     #[arg(long, value_name = "EXPRESSION", requires = "line", conflicts_with_all = ["writes", "code"])]
     pub(in crate::cli) eval: Vec<String>,
 
-    /// With --line, only show the times at which this condition in Go held.
+    /// With --line, only show the times at which this Go condition was true.
     #[arg(long = "if", value_name = "CONDITION", requires = "line", conflicts_with_all = ["writes", "code"])]
     pub(in crate::cli) condition: Option<String>,
 
-    /// Who waits? Show where each goroutine or task is, what it waits for, and since when.
+    /// Show where each goroutine or task is blocked, what it waits for, and since when.
     #[arg(long, visible_alias = "tasks", conflicts_with_all = ["from", "sender", "eval", "condition"])]
     pub(in crate::cli) goroutines: bool,
 }

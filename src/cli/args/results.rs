@@ -6,7 +6,7 @@ use crate::workflow::options::{MessageFormat, Reports};
 
 #[derive(clap::Args)]
 pub(in crate::cli) struct CompareArgs {
-    /// The earlier campaign: its folder, or a baseline file.
+    /// The earlier campaign: its directory, or a baseline file.
     #[arg(value_name = "A")]
     pub(in crate::cli) baseline: PathBuf,
 
@@ -14,11 +14,11 @@ pub(in crate::cli) struct CompareArgs {
     #[arg(value_name = "B")]
     pub(in crate::cli) campaign: PathBuf,
 
-    /// Count a problem as worse only if it is new or more frequent.
+    /// Accept the problems that the earlier results also have, unless they are now more frequent.
     #[arg(long)]
     pub(in crate::cli) allow_known: bool,
 
-    /// Read from this file what counts as worse. The default is ci/gate.toml, or built-in values.
+    /// Read the thresholds for metrics from this file. The default is ci/gate.toml, or built-in values.
     #[arg(long, value_name = "FILE")]
     pub(in crate::cli) gate: Option<PathBuf>,
 
@@ -30,18 +30,18 @@ pub(in crate::cli) struct CompareArgs {
     #[arg(short, long, conflicts_with = "verbose")]
     pub(in crate::cli) quiet: bool,
 
-    /// Show every figure of every test.
+    /// Show every metric of every test.
     #[arg(short, long)]
     pub(in crate::cli) verbose: bool,
 }
 
 #[derive(clap::Args)]
 pub(in crate::cli) struct MergeArgs {
-    /// The folders of the campaigns, or of the grades.
+    /// The directories of the campaigns, or of the grades.
     #[arg(value_name = "DIR", required = true)]
     pub(in crate::cli) folders: Vec<PathBuf>,
 
-    /// Also write the merged campaign to this folder. Grades need it.
+    /// Also write the merged campaign to this directory. Grades need it.
     #[arg(long, value_name = "DIR")]
     pub(in crate::cli) out: Option<PathBuf>,
 
@@ -57,22 +57,22 @@ pub(in crate::cli) struct MergeArgs {
 #[derive(clap::Args)]
 #[command(group(clap::ArgGroup::new("report").args(["junit", "markdown", "html", "github"]).required(true).multiple(true)))]
 pub(in crate::cli) struct ReportArgs {
-    /// The campaign's folder.
+    /// The campaign's directory.
     #[arg(value_name = "DIR")]
     pub(in crate::cli) folder: PathBuf,
 
     #[command(flatten)]
     pub(in crate::cli) reports: Reports,
 
-    /// Also compare the campaign with this baseline or campaign folder.
+    /// Also compare the campaign with this baseline or campaign directory.
     #[arg(long, value_name = "FILE")]
     pub(in crate::cli) baseline: Option<PathBuf>,
 
-    /// Count a problem as worse only if it is new or more frequent.
+    /// Accept the problems that the earlier results also have, unless they are now more frequent.
     #[arg(long, requires = "baseline")]
     pub(in crate::cli) allow_known: bool,
 
-    /// Read from this file what counts as worse. The default is ci/gate.toml, or built-in values.
+    /// Read the thresholds for metrics from this file. The default is ci/gate.toml, or built-in values.
     #[arg(long, value_name = "FILE", requires = "baseline")]
     pub(in crate::cli) gate: Option<PathBuf>,
 }
@@ -83,7 +83,7 @@ pub(in crate::cli) struct CleanArgs {
     #[arg(short = 'n', long)]
     pub(in crate::cli) dry_run: bool,
 
-    /// Only remove the campaigns, and keep the record of open problems.
+    /// Only remove results and traces. Keep the cache and the problem history.
     #[arg(long)]
     pub(in crate::cli) results: bool,
 

@@ -10,22 +10,22 @@ use crate::workflow::options::{LabArgs, RulesArgs, SubjectArgs, parse_jobs, pars
 /// Which run of a test is repeated, and how.
 #[derive(clap::Args)]
 pub(in crate::cli) struct RunArgs {
-    /// The seed of the run, which the report of the failure contains.
+    /// The seed of the run. The failure report prints it.
     #[arg(long, value_name = "SEED")]
     pub(in crate::cli) seed: Option<Seed>,
 
-    /// Repeat this iteration of the campaign with the seed --campaign-seed.
+    /// Rerun the K-th run of the test, instead of giving its seed.
     #[arg(long, value_name = "K", conflicts_with = "seed", value_parser = parse_positive::<u64>)]
     pub(in crate::cli) iteration: Option<u64>,
 
-    /// The seed of the campaign for --iteration.
+    /// With --iteration: the --seed that `raftlab test` had.
     #[arg(long, default_value = "0x5eed", value_name = "SEED")]
     pub(in crate::cli) campaign_seed: Seed,
 
     #[command(flatten)]
     pub(in crate::cli) rules: RulesArgs,
 
-    /// End the run at a storm of requests, or when nothing has been new for a long time, as `raftlab check` does.
+    /// End the run early if a server floods the network or a client's call hangs, as `raftlab check` does.
     #[arg(long)]
     pub(in crate::cli) end_hangs: bool,
 
@@ -65,8 +65,8 @@ pub(in crate::cli) struct ReplayArgs {
     #[arg(long)]
     pub(in crate::cli) check_determinism: bool,
 
-    /// Show the whole trace. Without this, a terminal only shows the events that lead to the problem. With --writes,
-    /// --code or --line, show more than one screen.
+    /// Show the whole trace. Without this, a terminal only shows the events that lead to the problem. With --writes, --code or
+    /// --line, do not limit the output to one screen.
     #[arg(long)]
     pub(in crate::cli) all: bool,
 
@@ -84,7 +84,7 @@ pub(in crate::cli) struct ReplayArgs {
 
     /// For a field of Raft, the same as --writes. For one of a service in Go, such as `kv.data["k"]`, list all its changes as
     /// lines of a trace. With --until, show only this field of the service.
-    #[arg(long, value_name = "FIELD", conflicts_with_all = ["states", "client"])]
+    #[arg(long, hide = true, value_name = "FIELD", conflicts_with_all = ["states", "client"])]
     pub(in crate::cli) field: Vec<String>,
 
     /// Instead of the trace, show the last N lines that your code has printed before the problem. The default is 50.
@@ -118,7 +118,7 @@ pub(in crate::cli) struct ShrinkArgs {
     #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
     pub(in crate::cli) jobs: Option<u16>,
 
-    /// Write the test to this file. The default is a new file with the name of the rule.
+    /// Write the test to this file. By default, the file is named after the broken rule.
     #[arg(short, long, value_name = "FILE")]
     pub(in crate::cli) out: Option<PathBuf>,
 }
@@ -133,7 +133,7 @@ pub(in crate::cli) struct DiagramArgs {
     #[command(flatten)]
     pub(in crate::cli) run: RunArgs,
 
-    /// Write the page to this file, and do not open it. The default is a new file in the system's temporary folder.
+    /// Write the page to this file, and do not open it. The default is a new file in the system's temporary directory.
     #[arg(short, long, value_name = "FILE")]
     pub(in crate::cli) out: Option<PathBuf>,
 

@@ -5,7 +5,7 @@ use clap::Command;
 /// The commands with many options, each with those that a new user needs.
 const COMMON: [(&str, &str); 8] = [
     ("check", "filter iterations seed jobs confirm go reference-raft no-fail-fast verbose prints"),
-    ("test", "filter iterations seed jobs failed go fail-fast until-failure against traces verbose"),
+    ("test", "filter iterations seed jobs failed go fail-fast until-failure baseline traces verbose"),
     ("gate", "against iterations jobs go github verbose"),
     ("replay", "seed iteration all prints writes code line eval server from to"),
     ("shrink", "seed iteration go time-budget jobs out"),

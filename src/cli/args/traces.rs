@@ -24,7 +24,7 @@ pub(in crate::cli) struct GrepArgs {
     #[arg(value_name = "REGEX", required_unless_present_any = ["regexp", "file", "no_filename"])]
     pub(in crate::cli) pattern: Option<String>,
 
-    /// What to search: a lab part, a test, a trace's name, a problem's number, or a folder or file with traces. The default is
+    /// What to search: a lab part, a test, a trace's name, a problem's number, or a directory or file with traces. The default is
     /// the newest campaign.
     #[arg(value_name = "RUNS")]
     pub(in crate::cli) paths: Vec<PathBuf>,
