@@ -59,19 +59,17 @@ facts! {
     LedUndisturbed { leader: Incarnation, term: Term }
         => "{leader} led term {term}, and every server that could be reached had heard from it";
     WentToTermUndisturbed { server: Incarnation, term: Term, at: Instant }
-        => "{server} went to term {term} at {at}, although nothing was crashed, cut off, lost or connected in \
-            between: a server must not start an election while its leader's heartbeats arrive";
+        => "{server} went to term {term} at {at}, although there was no fault in between: a server must not start an election while its leader's heartbeats arrive";
     GaveUpLeadership { server: Incarnation, at: Instant }
-        => "{server} gave up its leadership at {at}, although nothing was crashed, cut off, lost or connected in \
-            between";
+        => "{server} gave up its leadership at {at}, although no server crashed, disconnected or reconnected, and no message was lost";
     DeadlineWasAhead { deadline: Instant }
-        => "the last election deadline that it showed was {deadline}, which had not passed";
+        => "its election timer was not due until {deadline}";
     LastAnsweredSnapshot { at: Instant }
         => "the last request of the leader that it answered was a snapshot, at {at}";
     HadReportedTerm { server: Incarnation, term: Term, call: CallId, sender: Incarnation, at: Instant }
         => "{server} had reported term {term} when {call} of {sender} arrived at {at}";
     GrantedOldRequest { at: Instant, term: Term }
-        => "it granted that at {at}, although the request is of term {term}";
+        => "it accepted that request at {at}, although the request was from the earlier term {term}";
     RequestArrived { call: CallId, sender: Incarnation, server: Incarnation, at: Instant, term: Term }
         => "{call} of {sender} reached {server} at {at} with term {term}";
     IgnoredTerm { server: Incarnation, at: Instant, term: Term }
@@ -94,7 +92,7 @@ facts! {
         => "at {at} it is {} in term {term}: it {}", words::role(*role),
             voted_for.map_or_else(|| "has given its vote to nobody".to_owned(), |other| format!("voted for {other}"));
     LeaderCampaigned { at: Instant, term: Term }
-        => "at {at} it is a candidate in term {term}: leaders do not campaign";
+        => "at {at} it is a candidate in term {term}: a leader must not start an election";
     CampaignedInSameTerm { at: Instant, term: Term }
         => "at {at} it is a candidate in term {term}: every election needs a new term";
     LedWithoutCampaign { at: Instant, term: Term }
@@ -102,9 +100,9 @@ facts! {
     RequestInHand { request: Description }
         => "it was handling {}", words::request(request);
     AnsweredLeaderInTerm { at: Instant, server: Incarnation, term: Term }
-        => "at {at} {server} answered an append of the leader of term {term}, in that term";
+        => "at {at} {server} answered an AppendEntries from the leader of its own term {term}";
     StillCandidate { term: Term }
-        => "but is still a candidate in it";
+        => "but stayed a candidate instead of becoming a follower";
 
     // Votes
 
@@ -128,7 +126,7 @@ facts! {
     VotedForIs { voted_for: Option<ServerId> }
         => "its {vote_name} is {}", voted_for.map_or_else(|| "none".to_owned(), |other| other.to_string());
     CandidateLogIsOlder { candidate: ServerId, term: Term, index: Index, own_term: Term, own_index: Index }
-        => "the log of {candidate} ends with term {term} at index {index}, its own with term {own_term} at index \
+        => "the log of {candidate} ends with term {term} at index {index}, but the voter's log ends with term {own_term} at index \
             {own_index}";
     VoteIsGiven { at: Instant, server: Incarnation, term: Term, candidate: ServerId }
         => "at {at} {server} is in term {term}, with its vote given to {candidate}";
@@ -150,7 +148,7 @@ facts! {
     AnsweredWithoutRestart { at: Instant, server: Incarnation, request: RpcKind }
         => "at {at} {server} answered {}", words::restarting(*request);
     DeadlineTooEarly { deadline: Instant, shortest: Duration }
-        => "after that its election deadline is {deadline}; it never restarts its timer for less than {shortest:?}";
+        => "after that its election deadline is {deadline}; a restarted timer would have run for at least {shortest:?}, its shortest timeout";
 
     // Messages
 
@@ -163,7 +161,7 @@ facts! {
     SentAsLeader { sender: Incarnation, to: ServerId, call: CallId, term: Term, at: Instant }
         => "{sender} sent {to} {call} of term {term} at {at}, which only the leader of that term may do";
     NeverReportedToLead { server: Incarnation, reported: Term, term: Term }
-        => "{server} reported term {reported} after that, and has never reported in this life that it leads term \
+        => "{server} reported term {reported} after that, and has not reported since its start that it leads term \
             {term}";
     SentNothing { millis: u64, servers: Vec<ServerId> }
         => "{millis} ms later it had sent nothing to {}", words::list(servers);
@@ -209,7 +207,7 @@ facts! {
     AnsweredRequest { server: Incarnation, call: CallId, sender: Incarnation, request: Description, at: Instant }
         => "{server} answered {call} of {sender} ({}) at {at}", words::term_and_entries(request);
     EntryIsNotLeaders { index: Index, term: Term, leader_term: Term }
-        => "its entry at index {index} is of term {term}, the leader's of term {leader_term}";
+        => "its entry at index {index} has term {term}, but the leader's entry has term {leader_term}";
     ChangedLogInTerm { term: Term }
         => "and changed its log or commit index because of it, although it was in term {term}";
     SnapshotCovers { index: Index }
@@ -228,14 +226,13 @@ facts! {
     EarlierTermBehind { term: Term, index: Index }
         => "but an entry of the earlier term {term} follows at index {index}";
     TermBegan { at: Instant, term: Term, index: Index, server: ServerId, before: Term }
-        => "at {at} the entries of term {term} began at index {index} in the log of {server}, after one of term \
-            {before}";
+        => "at {at} the entries of term {term} began at index {index} in the log of {server}, after an entry of term {before}";
     TermBeginsElsewhere { at: Instant, index: Index, server: Incarnation, before: Term }
-        => "at {at} they begin at index {index} in the log of {server}, after one of term {before}";
+        => "at {at} the entries of that term begin at index {index} in the log of {server}, after an entry of term {before}";
     LogEndsWithTerm { at: Instant, server: Incarnation, term: Term, index: Index }
         => "at {at} the log of {server} ends with an entry of term {term} at index {index}";
     NoLeaderHadEntry { term: Term }
-        => "no leader of term {term} has had an entry there";
+        => "the leader of term {term} never had an entry at that index";
     EntryIsGone { at: Instant, term: Term, index: Index }
         => "at {at} its entry of term {term} at index {index} is gone";
     AppendedForeignTerm { at: Instant, term: Term, index: Index }
@@ -252,7 +249,7 @@ facts! {
     LeaderLogEnds { index: Index }
         => "its own log ends at index {index}";
     FollowerEntryDiffers { follower: ServerId, term: Term, leader_term: Term }
-        => "{follower} has an entry of term {term} there, the leader one of term {leader_term}";
+        => "{follower} has an entry of term {term} at that index, but the leader's entry has term {leader_term}";
 
     // Saved state
 
@@ -268,8 +265,7 @@ facts! {
     LogEndAfterRestart { at: Instant, server: Incarnation, index: Index }
         => "at {at}, after a restart, the log of {server} ends at index {index}";
     RemovedAcknowledged { at: Instant, term: Term, index: Index, leader_term: Term }
-        => "at {at} it removed its entry of term {term} at index {index}, although the leader of term {leader_term} \
-            has no other there";
+        => "at {at} it removed its entry of term {term} at index {index}, although that entry does not conflict with the log of the leader of term {leader_term}";
     SavedLogBegins { at: Instant, server: Incarnation, index: Index }
         => "at {at} the saved log of {server} begins after index {index}";
     NoSnapshotSaved { server: Incarnation }
@@ -282,7 +278,7 @@ facts! {
     LeaderCommitted { at: Instant, leader: Incarnation, term: Term, index: Index }
         => "at {at} {leader}, leader of term {term}, has committed index {index}";
     CountedEarlierTerm { term: Term }
-        => "that entry is of term {term}: counting its copies does not commit it";
+        => "that entry is from the earlier term {term}, so a majority of copies is not enough to commit it";
     EntryHeldBy { servers: usize, holders: Vec<ServerId> }
         => "{}", words::holders(*servers, holders);
     HasCommitIndex { at: Instant, server: Incarnation, commit_index: Index }
@@ -298,7 +294,7 @@ facts! {
     LeadersCommitted { index: Index }
         => "leaders have only committed through index {index}";
     EntryIsNotCommitted { term: Term, committed_term: Term }
-        => "its entry there is of term {term}, the committed one of term {committed_term}";
+        => "its entry at that index has term {term}, but the committed entry has term {committed_term}";
     AppendInHand { request: Description, last_index: Index, leader_commit: Index }
         => "it was handling {}, which goes through index {last_index} and says that index {leader_commit} is \
             committed", words::request(request);
@@ -311,12 +307,11 @@ facts! {
     LeaderHasAccepted { leader: Incarnation, term: Term, index: Index }
         => "{leader} leads term {term} and has accepted, or applied, index {index}";
     StoppedApplying { server: ServerId, index: Index, seconds: u64 }
-        => "{server} has applied index {index}, and nothing after it for {seconds} s, although nothing was crashed, \
-            cut off, lost or connected in between";
+        => "{server} has applied index {index}, and nothing after it for {seconds} s, although no server crashed, disconnected or reconnected, and no message was lost";
     Applied { server: Incarnation, command: String, index: Index, at: Instant }
         => "{server} applied {command} at index {index} at {at}";
     AppliedOutOfOrder { server: Incarnation, command: String, index: Index, at: Instant, next_index: Index }
-        => "{server} applied {command} at index {index} at {at}, index {next_index} was next";
+        => "{server} applied {command} at index {index} at {at}, but index {next_index} was next";
     SnapshotLedBack { server: Incarnation, index: Index, at: Instant }
         => "{server} applied a snapshot through index {index} at {at}, which is older than its state";
     AppliedNothing { server: Incarnation }
@@ -341,8 +336,7 @@ facts! {
     SavedTooMuch { server: Incarnation, bytes: usize, at: Instant, limit: usize }
         => "{server} saved {bytes} bytes of Raft's state at {at}; a snapshot is due at {limit} bytes";
     NoSnapshotSince { grace: Duration, commands: usize, index: Index, bytes: usize, allowed: usize }
-        => "{grace:?} before, its service had applied {commands} commands since index {index}, {bytes} bytes, and it \
-            has not given Raft a snapshot of them: {allowed} bytes is the maximum";
+        => "its service had applied {commands} commands ({bytes} bytes) since index {index}, and {grace:?} later still had not taken a snapshot; the limit is {allowed} bytes";
     GaveSnapshot { server: Incarnation, index: Index, at: Instant }
         => "the service of {server} gave its Raft a snapshot through index {index} at {at}";
     SnapshotsAreOff { server: Incarnation }
@@ -354,21 +348,21 @@ facts! {
         => "{client} returned from an operation at {returned}; since the call at {called}, it had sent {} and got no reply",
             match *requests { 0 => "no request".to_owned(), 1 => "a request".to_owned(), _ => format!("{requests} requests") };
     NeverWritten { key: String }
-        => "a value that nobody wrote, of key {key:?}";
+        => "key {key:?} had a value that nobody wrote";
     TookEffectTwice { key: String }
-        => "a write that took effect twice, of key {key:?}";
+        => "a write to key {key:?} took effect twice";
     LostUpdate { key: String }
-        => "a lost update, of key {key:?}";
+        => "a write to key {key:?} was lost";
     MissedWrite { key: String }
-        => "a read that misses a write, of key {key:?}";
+        => "a read of key {key:?} missed a completed write";
     StaleRead { key: String }
-        => "a stale read, of key {key:?}";
+        => "a read of key {key:?} returned a stale value";
     ImpossibleOrder { key: String }
-        => "writes in an impossible order, of key {key:?}";
+        => "the writes to key {key:?} took effect in an impossible order";
     DifferentPasts { key: String }
-        => "reads of two different pasts, of key {key:?}";
+        => "two reads of key {key:?} returned values that contradict each other";
     NoOrder { key: String }
-        => "operations that cannot be ordered, of key {key:?}";
+        => "no order of the operations on key {key:?} explains their results";
     Read { read: ClientOperation }
         => "{}", read.as_read();
     Called { operation: ClientOperation }
@@ -391,22 +385,22 @@ facts! {
     ReadWithoutAppend { read: ClientOperation, write: ClientOperation }
         => "{}, without {write}, which had returned {}", read.as_read(), write.end();
     ReadShowsWrite { read: ClientOperation }
-        => "{}, which shows it", read.as_read();
+        => "{}, which contains that write", read.as_read();
     NoReadShowedWrite { write: ClientOperation }
-        => "no read ever showed it";
+        => "no read ever returned that write";
     NoLaterRead { write: ClientOperation }
-        => "no later read says whether it was lost";
+        => "no later read shows whether that write was lost";
     ReadInWrongOrder { read: ClientOperation, first: ClientOperation, second: ClientOperation }
         => "{}, in which {first} comes before {second}", read.as_read();
     CalledAfterReturn { called: Instant, returned: Option<Instant> }
-        => "one was called at {called}, and the other had returned {}",
+        => "the first of these writes was only called at {called}, but the second had returned {}",
             returned.map_or_else(|| "never".to_owned(), |returned| format!("at {returned}"));
     ReadLeadsBack { read: ClientOperation, earlier: ClientOperation }
         => "{}, although before that {}", read.as_read(), earlier.as_read();
     ReadsDiffer { byte: usize, one: String, other: String }
-        => "from byte {byte} on, one has {one} and the other {other}";
+        => "from byte {byte} on, one value has {one} and the other has {other}";
     CannotBeOrdered { count: usize }
-        => "these {count} operations cannot be put in any order that all of them allow";
+        => "these {count} operations have no order that fits both their times and their results";
     LinearizabilityUndecided { keys: usize }
         => "the search reached its limit before it could decide whether the results are linearizable";
     KeyUndecided { key: String, operations: usize, out_of_memory: bool }
@@ -425,7 +419,7 @@ facts! {
     StartReturnedNoIndex { server: ServerId, returned: String }
         => "{server} claims to lead, but its Start returns the index {returned} instead of appending the command";
     CommittedButNotApplied { index: Index, servers: Vec<ServerId> }
-        => "index {index} is committed, by their own {commit_name}, and not applied on {servers:?}";
+        => "{servers:?} did not apply index {index}, although their own {commit_name} covers it";
     AppliedDifferently { server: ServerId, command: String, index: Index, other: ServerId, other_command: String }
         => "{server} has applied {command} at index {index}, where {other} has applied {other_command}";
     AppliedByTooFew { servers: usize, index: Index, expected: usize }
@@ -468,9 +462,9 @@ facts! {
     CommittedTooEarly { servers: usize, command: String, index: Index }
         => "{servers} servers have applied {command} at index {index}";
     NothingWasSubmitted {}
-        => "no command was submitted there before";
+        => "no command had been submitted at that index";
     NoMajority {}
-        => "they were without a majority";
+        => "these servers could not reach a majority";
     OnlyEarlierTermThere {}
         => "the leader has only an entry of an earlier term there (§5.4.2)";
     OnlyMinorityCanHaveIt {}
@@ -490,7 +484,7 @@ facts! {
     AcceptedAtWrongIndex { leader: ServerId, index: Index, first_index: Index, last_index: Index }
         => "{leader} accepted the command at index {index}, expected {}", words::range(*first_index, *last_index);
     TermKeptChanging { tries: u64 }
-        => "the term changed in every try";
+        => "the test tried several times, but the term changed during every attempt";
     AcceptedCommandMissing { command: u64, term: Term, applied: Vec<u64> }
         => "command {command} was accepted in term {term} but is missing in {applied:?}";
     UnknownCommand { command: String, index: Index }
@@ -518,7 +512,7 @@ facts! {
         => "{client}'s {operation}({}), called at {called}, has not returned",
             if key.is_empty() { String::new() } else { format!("{key:?}") };
     NorOtherCalls { count: usize }
-        => "nor have those of {count} other clients";
+        => "the calls of {count} other clients have not returned either";
     MadeWithoutRaft { server: Incarnation }
         => "{server} was made without a Raft: nobody called `boot.raft.start()`";
     SavedForeignSnapshot { server: ServerId, bytes: usize }
@@ -537,7 +531,7 @@ facts! {
     AppendMisplaced { value: String }
         => "{value:?} was appended after all earlier ones, but comes before one of them";
     MinorityAnswered { operation: String, minority: Vec<ServerId>, majority: Vec<ServerId> }
-        => "a {operation} ended in a minority, {minority:?}, that cannot know what {majority:?} did";
+        => "a {operation} returned although its client could only reach the minority {minority:?}, which cannot know what {majority:?} committed";
     UnfinishedAfterPartition { operation: String, time: Duration }
         => "a {operation} that waited for the end of the partition has not returned {time:?} after it";
     UnfinishedWithoutFaults { operation: String, client: ClientId, time: Duration }
@@ -584,8 +578,7 @@ facts! {
     NumberNotRaised { shard: usize, gid: u64, number: u64 }
         => "shard {shard} was moved to group {gid}, and the newest configuration is still {number}";
     ShardLeftGroup { shard: usize, before: u64, gid: u64, number: u64 }
-        => "in configuration {number}, shard {shard} is at group {gid}; it was at group {before} before, and neither \
-            of them had to give or take any";
+        => "in configuration {number}, shard {shard} is at group {gid}; it was at group {before} before, although neither group needed to gain or lose a shard";
     CallReturned { call: ClientOperation, result: String }
         => "{call} {} returned{}{result}", call.interval(), if result.is_empty() { "" } else { " " };
     ResultExpected { expected: String }
@@ -639,7 +632,7 @@ facts! {
     ChangeRepeated { request: String, number: u64 }
         => "configuration {number} is the result of {request}, which had already taken effect";
     ChangeUnexplained { number: u64 }
-        => "no client asked for what distinguishes configuration {number} from the one before";
+        => "configuration {number} contains a change that no client asked for";
 
     // The sharded service
 
@@ -717,7 +710,7 @@ facts! {
     // Goroutines
 
     DataRace { variable: String }
-        => "two goroutines use {variable}, and nothing orders them";
+        => "two goroutines use {variable}, and no lock or channel orders their accesses";
     Accessed { writes: bool, encodes: bool, place: String, function: String, locks: Vec<String> }
         => "{} at {place} in {function}, holding {}",
             if *writes { "written" } else if *encodes { "encoded" } else { "read   " },
@@ -734,9 +727,9 @@ facts! {
     WaitsForLock { function: String, lock: String, place: String, count: usize }
         => "{function} waits for {lock} at {place}{}", if *count > 1 { format!(" ({count} goroutines)") } else { String::new() };
     BusyWaiting { function: String, place: String }
-        => "a loop passes {place} in {function} thousands of times, and never waits";
+        => "a loop executes {place} in {function} thousands of times without sleeping or blocking";
     RunsAfterKill { function: String, place: String, time: Duration }
-        => "{} ms after Kill, a loop still passes {place} in {function}", time.as_millis();
+        => "{} ms after Kill, a loop still executes {place} in {function}", time.as_millis();
     GoroutinesPileUp { count: usize, age: Duration, function: String, place: String, started: Option<String> }
         => "{count} goroutines{} are older than {age:?}, and wait at {place} in {function}",
             started.as_ref().map_or_else(String::new, |started| format!(" from {started}"));
@@ -799,8 +792,7 @@ facts! {
     NeverPlayed {}
         => "the submission failed before its first run";
     ProcessorTimeSpent { limit: String }
-        => "all runs of this submission together have used {limit} of processor time; the remaining runs were not \
-            played";
+        => "all runs of this submission together have used {limit} of processor time; the remaining runs were skipped";
     ServiceMissing {}
         => "this test needs a key/value service, but the submission has none: {}", terms.how_to_add(".with_kv(…)");
     ControllerMissing {}
@@ -813,8 +805,7 @@ facts! {
     LabMissing { name: String }
         => "this is a test of the {name} in Go, and the submission has none, or has not started it";
     StateNotShown {}
-        => "the servers do not show their state, which this lab requires: in Rust, implement `Raft::inspect`; for a \
-            solution in Go, `raftlab doctor` says which fields raftlab does not recognise, and why";
+        => "the servers do not show their state, which this lab requires: in Rust, implement `Raft::inspect`; for a Go solution, `raftlab doctor` says which fields raftlab does not recognise, and why";
     Shortened { text: String }
         => "{text}";
     /// A sentence from a stored result that has no typed facts, with the instants that it mentions.
@@ -832,7 +823,7 @@ facts! {
     OnlyCommitted { commit_index: Index, at: Instant }
         => "at {at}, the leader has only committed through index {commit_index}";
     LeaderSilent { leader: Incarnation, follower: ServerId, since: Instant, at: Instant }
-        => "the leader has sent this follower nothing from {since} to {at}, and no call to it was open";
+        => "the leader has sent this follower nothing from {since} to {at}, and was not waiting for a reply from it";
     SnapshotsSince { snapshots: u64, since: Instant, first_index: Index }
         => "its service has taken {snapshots} snapshots since {since}, from index {first_index} on";
     StateNeverShrank { first_size: usize, size: usize }
@@ -848,7 +839,7 @@ facts! {
     InheritedUncommitted { commit_index: Index, last_index: Index }
         => "so it has only committed through index {commit_index} of {last_index}";
     ClientStillAsks { client: ClientId, since: Instant }
-        => "{client} has waited since {since}, and still asks it";
+        => "{client} has waited since {since}, and keeps retrying with this leader";
     SnapshotAtOtherIndex { server: Incarnation, index: Index, applied_index: Index }
         => "{server} took a snapshot through index {index}, but has applied through {applied_index}";
     ReplicasDiffer {
@@ -874,21 +865,21 @@ facts! {
     TimerKeptRunning {}
         => "it did not restart its election timer";
     SlowMachine { stalls: usize, latency: Duration }
-        => "this run imitates a slow machine: messages take up to {latency:?}{}",
+        => "this is a rerun with scheduling delays, as on a busy computer: messages take up to {latency:?}{}",
             if *stalls > 0 { format!(", and goroutines stall ({stalls} so far)") } else { String::new() };
     LastStall { server: ServerId, at: Instant, time: Duration, line: String }
         => "the last stall on {server} began at {at}: a goroutine lost the processor for {:.1} ms at {line}",
             time.as_secs_f64() * 1e3;
     EnvironmentLacks { lacks: String }
-        => "the server has needed {lacks}, which raftlab does not provide; `go test` may pass";
+        => "the server needed {lacks}, which raftlab does not provide; `go test` may pass";
     AppendContradicts { client: ClientId, key: String, position: usize }
         => "the value that an Append of {client} has returned for {key:?} contradicts an earlier Append's, from byte {position} on";
     RequestStorm { server: Incarnation, to: ServerId, method: String, count: usize, since: Instant }
-        => "{server} has sent {to} {count} requests such as {method} since {since}, and few commands explain them";
+        => "{server} has sent {to} {count} requests such as {method} since {since}, far more than the submitted commands need";
     GoroutineStorm { count: usize, place: String, started: String }
         => "{count} goroutines have started within a second and not ended, the last one at {started}";
     StormEndedRun {}
-        => "raftlab has ended the run early; `--rules none` lets it go on to the test's verdict";
+        => "raftlab ended the run early; with `--rules none`, it runs until the test passes or fails";
     EvenCluster { servers: usize }
         => "this test has {servers} servers, so a majority is {}; the course never uses an even number", servers / 2 + 1;
     ShardNotDeleted { shard: u64, gid: u64, number: u64, since: Instant }
@@ -920,13 +911,13 @@ facts! {
     MissedDuty { duty: String, step: String }
         => "{step}";
     DutyDemands { demand: String, source: String }
-        => "this misses a duty from {source}: {demand}";
+        => "{source} requires: {demand}";
     StartedInRole { server: Incarnation }
         => "{server} has just started, but not as a follower";
     ResignedInOwnTerm { at: Instant, term: Term }
         => "at {at} it is a follower, but still in term {term}: only a higher term ends a leadership";
     NothingNew { since: Instant, time: Duration }
-        => "for at least {time:?} after {since}, no call has returned, the tester has only waited, and no answer has been new";
+        => "for at least {time:?} after {since}, no call returned and the servers' answers did not change, although the tester added no fault";
     TwoReadings { variable: String, field: String, other: String, setting: String }
         => "`{field}` and `{other}` both behave like {variable}, but differ in this run; if `{field}` is right, write \
             `\"{setting}\" = \"{variable}\"` below `[names]` in raftlab.toml";
@@ -934,7 +925,7 @@ facts! {
         => "raftlab reads {variable} from `{field}` only because of its name; to choose another field, name it below `[names]` in \
             raftlab.toml, as in `\"{setting}\" = \"{variable}\"`";
     HangEndedRun {}
-        => "raftlab has ended the run here; `raftlab test` without a search lets it go on to the test's verdict";
+        => "raftlab ended the run here as a hang; plain `raftlab test` lets it run to the test's time limit";
     UsesAtomic { line: String }
         => "{line} uses sync/atomic, which only helps if every access does";
 }

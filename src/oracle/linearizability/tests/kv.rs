@@ -47,7 +47,7 @@ fn a_lost_update() {
         [
             "C2 read key 4 from 000.005000 to 000.006000 and got \"a\", without C1's Append(4, \"b\"), \
          which had returned at 000.004000",
-            "no read ever showed it",
+            "no read ever returned that write",
         ]
     );
     assert_eq!(told.clients, [1, 2]);
@@ -57,7 +57,7 @@ fn a_lost_update() {
 fn missed_write_may_be_stale_read_or_lost_update() {
     let story = Story::new().append(0, 1, 2, "a").append(1, 3, 4, "b").get(2, 5, 6, "a");
     let told = story.illegal(ContradictionKind::MissedWrite, 6, &[1, 2]);
-    assert_eq!(sentences(&told.evidence)[1], "no later read says whether it was lost");
+    assert_eq!(sentences(&told.evidence)[1], "no later read shows whether that write was lost");
     // A read that was called before this one returned does not show whether the write was lost. Neither does a read
     // after a Put.
     let story = Story::new().append(0, 1, 2, "a").append(1, 3, 4, "b").get(2, 5, 6, "a").get(3, 5, 7, "a");
@@ -136,7 +136,7 @@ fn later_read_reveals_a_stale_read() {
     let told = story.illegal(ContradictionKind::StaleRead, 4, &[0, 1]);
     assert_eq!(
         sentences(&told.evidence)[1],
-        "C2 read key 4 from 000.005000 to 000.006000 and got \"a\", which shows it"
+        "C2 read key 4 from 000.005000 to 000.006000 and got \"a\", which contains that write"
     );
 }
 
@@ -160,7 +160,7 @@ fn stale_read_beside_a_correct_one() {
         [
             "C2 read key 4 from 000.003000 to 000.004000 and got \"\", without C0's Append(4, \"a\"), \
          which had returned at 000.002000",
-            "C3 read key 4 from 000.007000 to 000.009000 and got \"ab\", which shows it",
+            "C3 read key 4 from 000.007000 to 000.009000 and got \"ab\", which contains that write",
         ]
     );
 }
@@ -194,7 +194,7 @@ fn appends_in_an_impossible_order() {
         [
             "C2 read key 4 from 000.005000 to 000.006000 and got \"ba\", in which C1's Append(4, \"b\") comes before \
          C0's Append(4, \"a\")",
-            "one was called at 000.003000, and the other had returned at 000.002000",
+            "the first of these writes was only called at 000.003000, but the second had returned at 000.002000",
         ]
     );
 }

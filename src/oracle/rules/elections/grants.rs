@@ -136,7 +136,10 @@ mod tests {
             assert_says(&violation, "at 000.900000 S1.1 gave S2 its vote in term 2");
             assert_says(
                 &violation,
-                &format!("the log of S2 ends with term 0 at index {}, its own with term 1 at index 1", last.0),
+                &format!(
+                    "the log of S2 ends with term 0 at index {}, but the voter's log ends with term 1 at index 1",
+                    last.0
+                ),
             );
         }
     }

@@ -176,7 +176,7 @@ mod tests {
         history.at(400).heartbeat(1, 2, 1).at(401);
         let violation = history.illegal(400, &[1]);
         assert_says(&violation, "S1.1 sent S2 Rpc#3 of term 1 at 000.400000");
-        assert_says(&violation, "never reported in this life that it leads term 1");
+        assert_says(&violation, "has not reported since its start that it leads term 1");
         led().at(400).request(2, 1, &SNAPSHOT).at(401).state(2, 1, true).illegal(400, &[2]);
         // A term that the server has not even reached.
         led().at(400).heartbeat(1, 2, 7).at(401).illegal(400, &[1]);

@@ -159,7 +159,7 @@ mod tests {
     fn leader_must_not_become_a_candidate() {
         let violation = led::<Roles>().at(900).shows(0, candidate(2)).illegal(900, &[0]);
         assert_says(&violation, "S0.1 was the leader in term 1");
-        assert_says(&violation, "leaders do not campaign");
+        assert_says(&violation, "a leader must not start an election");
     }
 
     #[test]
@@ -232,8 +232,8 @@ mod tests {
     fn candidate_must_follow_the_leader_of_its_term() {
         heard().shows(1, follower(1).vote(1)).append_reply(1, true).legal();
         let violation = heard().append_reply(1, true).illegal(301, &[1]);
-        assert_says(&violation, "at 000.301000 S1.1 answered an append of the leader of term 1, in that term");
-        assert_says(&violation, "but is still a candidate in it");
+        assert_says(&violation, "at 000.301000 S1.1 answered an AppendEntries from the leader of its own term 1");
+        assert_says(&violation, "but stayed a candidate instead of becoming a follower");
         heard().append_reply(1, false).illegal(301, &[1]);
     }
 

@@ -220,7 +220,10 @@ mod tests {
         history.at(400).ask(1, 2, 1).delivered().at(401).vote(2, true);
         let violation = history.illegal(401, &[2, 1]);
         assert_says(&violation, "S2.1 had reported term 2 when Rpc#1 of S1.1 arrived at 000.400000");
-        assert_says(&violation, "it granted that at 000.401000, although the request is of term 1");
+        assert_says(
+            &violation,
+            "it accepted that request at 000.401000, although the request was from the earlier term 1",
+        );
         let mut history = second_term();
         history.at(400).heartbeat(1, 2, 1).delivered().answered(&AppendEntries { term: 2, success: true });
         history.illegal(400, &[2, 1]);

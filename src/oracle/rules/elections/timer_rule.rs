@@ -335,7 +335,7 @@ mod tests {
         assert_says(&violation, "at 000.590000 S1.1 answered an append of the leader");
         assert_says(
             &violation,
-            "after that its election deadline is 000.600000; it never restarts its timer for less than 300ms",
+            "after that its election deadline is 000.600000; a restarted timer would have run for at least 300ms",
         );
 
         let mut history = waiting();

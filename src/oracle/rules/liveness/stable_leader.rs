@@ -238,7 +238,7 @@ mod tests {
             history.at(1_000).seen_as(2, follower(1).deadline(deadline)).at(1_050).state(2, 2, false);
             history.illegal(1_050, &[2, 0])
         };
-        assert_says(&shown(1_400), "the last election deadline that it showed was 001.400000, which had not passed");
+        assert_says(&shown(1_400), "its election timer was not due until 001.400000");
         assert_eq!(shown(1_050).evidence.len(), 2);
     }
 

@@ -158,7 +158,7 @@ mod tests {
     #[test]
     fn counting_copies_does_not_commit_earlier_terms() {
         let violation = inherited(&[0, 2]).at(501).shows(2, leader(2).log(&[1]).commit(1)).illegal(501, &[2]);
-        assert_says(&violation, "that entry is of term 1: counting its copies does not commit it");
+        assert_says(&violation, "that entry is from the earlier term 1, so a majority of copies is not enough");
     }
 
     #[test]

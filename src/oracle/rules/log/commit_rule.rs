@@ -135,7 +135,7 @@ mod tests {
         let mut history = committed::<CommitRule>();
         history.at(500).shows(2, follower(3).log(&[2])).at(501).shows(2, follower(3).log(&[2]).commit(1));
         let violation = history.illegal(501, &[2]);
-        assert_says(&violation, "its entry there is of term 2, the committed one of term 1");
+        assert_says(&violation, "its entry at that index has term 2, but the committed entry has term 1");
     }
 
     #[test]

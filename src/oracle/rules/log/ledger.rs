@@ -198,7 +198,7 @@ mod tests {
         let violation = acknowledged().shows(1, follower(1).vote(0).log(&[1])).illegal(500, &[1]);
         assert_says(
             &violation,
-            "it removed its entry of term 1 at index 2, although the leader of term 1 has no other there",
+            "it removed its entry of term 1 at index 2, although that entry does not conflict with the log of the leader of term 1",
         );
     }
 

@@ -151,16 +151,22 @@ mod tests {
         let violation = two_leaders().shows(2, follower(2).log(&[1, 1, 2])).illegal(600, &[2, 1]);
         assert_says(
             &violation,
-            "at 000.500000 the entries of term 2 began at index 2 in the log of S1, after one of term 1",
+            "at 000.500000 the entries of term 2 began at index 2 in the log of S1, after an entry of term 1",
         );
-        assert_says(&violation, "at 000.600000 they begin at index 3 in the log of S2.1, after one of term 1");
+        assert_says(
+            &violation,
+            "at 000.600000 the entries of that term begin at index 3 in the log of S2.1, after an entry of term 1",
+        );
     }
 
     #[test]
     fn entries_of_a_term_must_follow_the_same_term() {
         let mut history = two_leaders();
         history.shows(2, follower(2).log(&[0, 2]));
-        assert_says(&history.illegal(600, &[2, 1]), "they begin at index 2 in the log of S2.1, after one of term 0");
+        assert_says(
+            &history.illegal(600, &[2, 1]),
+            "the entries of that term begin at index 2 in the log of S2.1, after an entry of term 0",
+        );
     }
 
     #[test]
@@ -174,7 +180,7 @@ mod tests {
     fn entries_must_come_from_the_leader_of_their_term() {
         let violation = two_leaders().shows(2, follower(1).vote(0).log(&[1, 1, 1])).illegal(600, &[2]);
         assert_says(&violation, "the log of S2.1 ends with an entry of term 1 at index 3");
-        assert_says(&violation, "no leader of term 1 has had an entry there");
+        assert_says(&violation, "the leader of term 1 never had an entry at that index");
         // Term 3 has had no leader.
         two_leaders().shows(2, follower(3).log(&[1, 3])).illegal(600, &[2]);
     }

@@ -145,7 +145,10 @@ mod tests {
     fn match_index_must_not_cover_conflicting_entries() {
         let mut history = replicated();
         history.shows(1, follower(1).vote(0).log(&[1, 0])).shows(0, believes((3, 2)));
-        assert_says(&history.illegal(401, &[0, 1]), "S1 has an entry of term 0 there, the leader one of term 1");
+        assert_says(
+            &history.illegal(401, &[0, 1]),
+            "S1 has an entry of term 0 at that index, but the leader's entry has term 1",
+        );
     }
 
     #[test]

@@ -171,7 +171,7 @@ mod tests {
     #[test]
     fn accepted_entries_must_replace_conflicting_ones() {
         let violation = asked((1, 1), 1).shows(1, with(&[1, 0])).append_reply(1, true).illegal(405, &[1, 0]);
-        assert_says(&violation, "its entry at index 2 is of term 0, the leader's of term 1");
+        assert_says(&violation, "its entry at index 2 has term 0, but the leader's entry has term 1");
     }
 
     /// S1 is in term 2, and has a pending append from the leader of term 1.

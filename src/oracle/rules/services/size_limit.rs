@@ -192,8 +192,8 @@ mod tests {
             .at(1_020)
             .save_bytes(0, 99);
         let violation = history.illegal(1_020, &[0]);
-        assert_says(&violation, "1s before, its service had applied 11 commands since index 1, 88 bytes");
-        assert_says(&violation, "80 bytes is the maximum");
+        assert_says(&violation, "its service had applied 11 commands (88 bytes) since index 1, and 1s later");
+        assert_says(&violation, "the limit is 80 bytes");
     }
 
     #[test]

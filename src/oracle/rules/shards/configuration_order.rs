@@ -177,7 +177,7 @@ mod tests {
         assert_says(&violation, "configuration 4 is the result of Join(2 (server of 2))");
         let mut history = self::history();
         let violation = history.client_queries(&zero).client_queries(&one).violation();
-        assert_says(&violation, "no client asked for what distinguishes configuration 1");
+        assert_says(&violation, "configuration 1 contains a change that no client asked for");
     }
 
     #[test]
