@@ -12,7 +12,7 @@ pub(super) fn run(args: &CleanArgs) -> Result<Exit, Failed> {
     let mut all = Vec::new();
     if args.results || cleans_both {
         let here = std::env::current_dir()
-            .map_err(|error| Failed::trouble(format!("cannot read the current folder: {error}")))?;
+            .map_err(|error| Failed::trouble(format!("cannot read the current directory: {error}")))?;
         if cleans_both {
             all.extend(clean::records(&here, args.dry_run));
         }
@@ -32,7 +32,7 @@ pub(super) fn run(args: &CleanArgs) -> Result<Exit, Failed> {
             output::say(&format!("keeping the files in {path} that a running raftlab uses"));
         }
         if *is_copy {
-            output::say(&format!("keeping {path}, because raftlab has no record of creating it under this name"));
+            output::say(&format!("keeping {path}, because raftlab did not create it under this name"));
         }
         if let Some(error) = error {
             output::error(&format!("cannot remove all files in {path}: {error}; check their permissions"));

@@ -143,9 +143,7 @@ fn heading<'a>(plan: &'a Plan, extent: Extent, gate: Option<GateChanges<'a>>) ->
         Screen::Summary => Heading::Test,
         Screen::Gate => Heading::Gate(gate),
         Screen::Answer(outline) if extent != Extent::EarlierProblems => Heading::Check(outline),
-        Screen::Answer(_) if only_confirms => {
-            Heading::EarlyEnd("This check has only gone back to the earlier problems.")
-        }
+        Screen::Answer(_) if only_confirms => Heading::EarlyEnd("This check only reran the tests of earlier problems."),
         Screen::Answer(_) => Heading::EarlyEnd(
             "The first problem is still there, so the check ends here. To run all tests anyway, add --no-fail-fast.",
         ),

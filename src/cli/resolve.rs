@@ -99,7 +99,7 @@ pub(super) fn resolve(mut args: TestArgs, driver: Driver, own: Own<'_>) -> Resul
         subject.measure_coverage()?;
         file.parent().map_or(Ok(()), std::fs::create_dir_all).map_err(|error| {
             Failed::usage(format!(
-                "cannot create the folder of {}: {error}; choose another file with --coverage=FILE",
+                "cannot create the directory of {}: {error}; choose another file with --coverage=FILE",
                 file.display()
             ))
         })?;

@@ -42,7 +42,7 @@ pub(super) fn check_file(trace: &Path) -> Result<(), Failed> {
     let file = fs::metadata(trace).map_err(|error| Failed::usage(format!("cannot read {path}: {error}")))?;
     if file.is_dir() {
         return Err(Failed::usage(format!(
-            "{path} is a folder; name one trace in it, or search all with raftlab grep"
+            "{path} is a directory; name one trace in it, or search all with raftlab grep"
         )));
     }
     Ok(())

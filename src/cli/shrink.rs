@@ -148,7 +148,7 @@ fn reason(obstacle: Option<&Obstacle>) -> String {
         Some(Obstacle::Sharded) => "test steps cannot use its second shard controller".to_owned(),
         Some(Obstacle::Check) => "no test step repeats the check that failed".to_owned(),
         Some(Obstacle::Unfair(step)) => format!("correct code might fail the test step `{step}` in a smaller one"),
-        Some(Obstacle::Other) => "no smaller test has shown the same mistake".to_owned(),
+        Some(Obstacle::Other) => "no smaller test has shown the same bug".to_owned(),
         None => "there was not enough time to repeat it with test steps".to_owned(),
     }
 }

@@ -49,7 +49,7 @@ pub(super) fn run(args: WatchArgs, arguments: &[OsString], own: Own<'_>) -> Resu
         }
         let plan = super::resolve::resolve(args, super::resolve::Driver::Check, own)?;
         if plan.subject.reference_note().is_some() {
-            return Err(Failed::usage("this folder no longer has a solution; restore its files"));
+            return Err(Failed::usage("this directory no longer has a solution; restore its files"));
         }
         return round::play(plan, task);
     }
@@ -68,7 +68,7 @@ pub(super) fn run(args: WatchArgs, arguments: &[OsString], own: Own<'_>) -> Resu
     }
     let Some(solution) = solution(&args.subject)?.filter(|_| own.is_raftlab) else {
         return Err(Failed::usage(
-            "`raftlab watch` needs a solution: run it in your crate or in your labs in Go, or name their folder with --go",
+            "`raftlab watch` needs a solution: run it inside your Rust crate or Go lab repository, or name a Go solution with --go",
         ));
     };
     Subject::find(&args.subject, own)?.select(&args.lab, &args.names, filter.as_ref())?;
@@ -97,7 +97,7 @@ fn repeat_rounds(
     after_round: &mut dyn FnMut(SystemTime),
 ) -> Result<Exit, Failed> {
     let (interrupted, mut screen) = (stop_on_ctrl_c()?, Screen::new(title.trim_end()));
-    let cannot = |error| Failed::trouble(format!("cannot start a build in the temporary folder: {error}"));
+    let cannot = |error| Failed::trouble(format!("cannot start a build in the temporary directory: {error}"));
     let folder = tempfile::Builder::new().prefix("raftlab-watch-").tempdir().map_err(cannot)?;
     let mut task = Task::first(folder.path());
     while !interrupted.load(Ordering::Relaxed) {

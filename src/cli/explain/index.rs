@@ -14,7 +14,7 @@ pub(super) fn markdown(topics: &Topics) -> String {
         let _ = write!(text, "\n## {}\n\n{}\n", heading(chapter), list(names));
     }
     let ids = mistakes().iter().map(|mistake| mistake.id.as_str());
-    let _ = write!(text, "\n## Mistakes\n\n{}\n", list(ids));
+    let _ = write!(text, "\n## Common bugs\n\n{}\n", list(ids));
     text.push_str("\n## Your own tests\n\nsteps\n");
     text
 }

@@ -41,7 +41,7 @@ impl Topics {
     pub(super) fn named(&self, name: &str) -> Result<String, String> {
         let wanted = plain(name);
         match wanted.as_str() {
-            "mistakes" => return Ok(all_mistakes(&self.wording.terms)),
+            "bugs" | "mistakes" => return Ok(all_mistakes(&self.wording.terms)),
             "steps" => return Ok(guide()),
             _ => {}
         }
@@ -131,7 +131,7 @@ fn kind(chapter: &Chapter) -> &'static str {
 
 /// Returns all mistakes with their titles.
 fn all_mistakes(terms: &Terms) -> String {
-    let mut markdown = "## Mistakes\n\nThe most frequent ones come first.\n".to_owned();
+    let mut markdown = "## Common bugs\n\nThe most frequent ones come first.\n".to_owned();
     for Mistake { id, title, .. } in mistakes() {
         let _ = write!(markdown, "\n- `{id}`: {}", terms.fill(title));
     }
@@ -161,7 +161,7 @@ fn mistake_text(mistake: &Mistake, terms: &Terms) -> String {
     }
     let rules: Vec<String> = rules.into_iter().map(|rule| format!("`{rule}`")).collect();
     format!(
-        "### mistake: {id}\n\n**{}.** {wrong}\n\n**To read again.** {paper}.\n\n**Where to look.** {}.\n\n\
+        "### bug: {id}\n\n**{}.** {wrong}\n\n**What to read.** {paper}.\n\n**Where to look.** {}.\n\n\
          **Usually found by.** {}.",
         sentence(&title),
         sentence(&look),
@@ -199,8 +199,8 @@ mod tests {
             ("RPC count", "### check: RPC count\n"),
             ("stuck", "### outcome: stuck\n"),
             ("limit polls_per_instant", "### outcome: over-limit\n"),
-            ("vote-not-persisted", "### mistake: vote-not-persisted\n"),
-            ("011-vote-not-persisted.encoding", "### mistake: vote-not-persisted\n"),
+            ("vote-not-persisted", "### bug: vote-not-persisted\n"),
+            ("011-vote-not-persisted.encoding", "### bug: vote-not-persisted\n"),
         ];
         for (name, begin) in cases {
             let text = explained(name);

@@ -72,7 +72,7 @@ pub(super) fn merge(args: &MergeArgs) -> Result<Exit, Failed> {
     let out = args
         .out
         .as_deref()
-        .ok_or_else(|| Failed::usage("these are grades; name a folder for the whole class with --out"))?;
+        .ok_or_else(|| Failed::usage("these are grades; name a directory for the whole class with --out"))?;
     if args.message_format == MessageFormat::Json {
         return Err(Failed::usage("these are grades, whose JSON is the file grades.json; leave out --message-format"));
     }

@@ -76,9 +76,9 @@ fn default_campaign(names: &[String], own: Own<'_>) -> Result<PathBuf, Failed> {
             Ok(local)
         }
         (local, last) => last.or(local).ok_or_else(|| {
-            let missing = names.first().map(|name| format!("cannot read {name}: it is no file, and "));
+            let missing = names.first().map(|name| format!("cannot read {name}: it is not a file, and "));
             Failed::usage(format!(
-                "{}there is no campaign in {RUNS}; run `raftlab test` first, or name the folder to search",
+                "{}there is no campaign in {RUNS}; run `raftlab test` first, or name the directory to search",
                 missing.unwrap_or_default()
             ))
         }),
@@ -125,7 +125,7 @@ fn traces_named(
 
 fn unknown_test(SelectError::Unknown { name, nearest }: &SelectError, tests: &[&TestInfo], places: &str) -> String {
     let parts = Vec::from_iter(BTreeSet::from_iter(tests.iter().map(|test| test.part.as_str())));
-    let mut reason = format!("cannot read {name}: it is no file, and no part, test or trace in {places}");
+    let mut reason = format!("cannot read {name}: it is not a file, and no part, test or trace in {places}");
     if !parts.is_empty() {
         reason += &format!(", which has tests of {}", parts.join(" "));
     }
@@ -135,7 +135,7 @@ fn unknown_test(SelectError::Unknown { name, nearest }: &SelectError, tests: &[&
 /// Returns the traces of all runs that show the problem with this number, counted from 1.
 fn traces_of_problem(number: usize, campaigns: &[StoredCampaign]) -> Result<Vec<PathBuf>, String> {
     let [campaign] = campaigns else {
-        return Err(format!("problem {number} needs exactly one campaign; name its folder"));
+        return Err(format!("problem {number} needs exactly one campaign; name its directory"));
     };
     let summary = campaign.read_summary().map_err(|error| error.to_string())?;
     let problems = summary.problems();

@@ -25,7 +25,7 @@ pub(super) fn in_go(folder: &Path) -> Result<Exit, Failed> {
     write::all(folder, &IN_GO)?;
     let shown = folder.display().to_string();
     output::say(&format!(
-        "created {shown}: an empty adapter in Go; --adapter=rust writes one in Rust\n\n    cd {}\n    raftlab test 3A      \
+        "created {shown}: an empty Go adapter; --adapter=rust writes a Rust adapter\n\n    cd {}\n    raftlab test 3A      \
          # fails, and says what to write first\n\nAdd your library with `go get`, and name it in raftlab.toml.",
         quoted(&shown)
     ));

@@ -84,7 +84,7 @@ pub(super) fn of_folder(folder: &Path) -> Result<String, Failed> {
     let last = whole.as_deref().unwrap_or(folder).file_name().map(|last| last.to_string_lossy().into_owned());
     last.as_deref().and_then(of_text).ok_or_else(|| {
         Failed::usage(format!(
-            "a crate cannot have the name of the folder {}: use only letters from a to z, digits, `-` and `_`",
+            "a crate cannot have the name of the directory {}: use only letters from a to z, digits, `-` and `_`",
             folder.display()
         ))
     })
@@ -132,6 +132,6 @@ mod tests {
         assert_eq!(of_folder(Path::new("there/is/no/my-raft/")).expect("a name"), "my-raft");
         assert_eq!(of_folder(Path::new(env!("CARGO_MANIFEST_DIR")).join("src/.").as_path()).expect("a name"), "src");
         let failed = of_folder(Path::new("/")).expect_err("it has no name");
-        assert!(failed.message.contains("a crate cannot have the name of the folder /"), "{}", failed.message);
+        assert!(failed.message.contains("a crate cannot have the name of the directory /"), "{}", failed.message);
     }
 }

@@ -4,7 +4,7 @@ use crate::sources::{OVERRIDES, manifest_with};
 use crate::workflow::student_crate::origin::Origin;
 
 const SETTINGS: &str = r#"
-# This crate is its own workspace, even inside another crate's folder.
+# This crate is its own workspace, even inside another crate's directory.
 [workspace]
 
 [lints.rust]
@@ -21,7 +21,7 @@ opt-level = 1
 [profile.release]
 opt-level = 2
 debug = "line-tables-only"
-# An index below 0 is a mistake, so it must cause a panic.
+# An index below 0 is a bug, so it must cause a panic.
 overflow-checks = true
 # After an edit, only the changed parts are compiled again.
 incremental = true

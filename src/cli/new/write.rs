@@ -12,11 +12,11 @@ pub(super) fn check_vacant(folder: &Path) -> Result<(), Failed> {
     let shown = folder.display();
     match fs::read_dir(folder) {
         Ok(mut entries) => entries.next().map_or(Ok(()), |_| {
-            Err(Failed::usage(format!("{shown} is not empty; name a new folder, or empty this one first")))
+            Err(Failed::usage(format!("{shown} is not empty; name a new directory, or empty this one first")))
         }),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
         Err(error) if error.kind() == io::ErrorKind::NotADirectory => {
-            Err(Failed::usage(format!("{shown} is not a folder; choose another name")))
+            Err(Failed::usage(format!("{shown} is not a directory; choose another name")))
         }
         Err(error) => Err(Failed::trouble(format!("cannot read {shown}: {error}"))),
     }

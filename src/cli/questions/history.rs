@@ -18,7 +18,7 @@ pub(super) fn changes<'a>(
     for text in args.question.writes.iter().chain(&args.field) {
         fields.push(probed.field(text).ok_or_else(|| {
             Failed::usage(format!(
-                "`{text}` is no field such as {}",
+                "`{text}` is not a field such as {}",
                 screen.terms.choose(
                     "`next_index[1]`; for an expression, use a print",
                     "`rf.log[3].Term`; for an expression, use --line with --eval"

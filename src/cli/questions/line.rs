@@ -59,14 +59,14 @@ fn find_line(text: &str, listing: &Listing) -> Result<SourcePlace, Failed> {
             let names = nearest(typed.file.rsplit('/').next().unwrap_or_default(), &mut listing.names());
             Err(wrong(format!("this test runs no such file of yours; the nearest are {names}")))
         }
-        _ => Err(wrong(format!("add its folder: {}", files.join(" or ")))),
+        _ => Err(wrong(format!("add its directory: {}", files.join(" or ")))),
     }
 }
 
 fn refused(refusal: &Refusal, place: &SourcePlace) -> Failed {
     let Refusal { lines, expression, error, unknown, choices } = refusal;
     if !error.is_empty() {
-        return Failed::usage(format!("`{expression}` is no expression in Go: {error}"));
+        return Failed::usage(format!("`{expression}` is not a Go expression: {error}"));
     }
     if !unknown.is_empty() {
         let names = nearest(unknown, &mut choices.iter().map(String::as_str));

@@ -60,7 +60,7 @@ impl Gate {
         let args = plan.output.gate.clone();
         if args.has_commit() && plan.subject.sources().is_none() {
             return Err(Failed::usage(
-                "a comparison with a commit needs the sources of a solution: run it in your crate or in your labs in Go, or use `raftlab test --baseline`",
+                "no solution found in this directory. Run `raftlab gate` inside your Rust crate or Go lab repository, or compare with saved results using `raftlab test --baseline FILE`",
             ));
         }
         let thresholds = thresholds(args.gate.as_deref())?;
@@ -75,11 +75,14 @@ impl Gate {
         }
         if let Some(path) = &args.save_baseline {
             if path.is_dir() {
-                return Err(Failed::usage(format!("--save-baseline needs a file, but {} is a folder", path.display())));
+                return Err(Failed::usage(format!(
+                    "--save-baseline needs a file, but {} is a directory",
+                    path.display()
+                )));
             }
             let folder = path.parent().unwrap_or(Path::new(""));
             std::fs::create_dir_all(folder).map_err(|error| {
-                Failed::usage(format!("--save-baseline cannot create the folder {}: {error}", folder.display()))
+                Failed::usage(format!("--save-baseline cannot create the directory {}: {error}", folder.display()))
             })?;
         }
         let old_code = if args.has_commit() { OldCode::open(plan)? } else { None };
@@ -283,7 +286,7 @@ pub(crate) fn compare_stored(
     if samples_differ {
         comparison
             .remarks
-            .push("wrong steps are not compared, because only one side is known to have looked for them".to_owned());
+            .push("the warning `wrong step` is not compared, because only one of the two campaigns is known to have checked for it".to_owned());
     }
     Ok((comparison, campaign.baseline.manifest))
 }

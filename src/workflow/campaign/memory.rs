@@ -192,7 +192,7 @@ impl Memory {
         self.record = record;
         self.record.data_files[self.data].add_all(&subject.used_files());
         if let Err(error) = self.store() {
-            output::warning(&format!("cannot store the record of open problems: {error}"));
+            output::warning(&format!("cannot store the problem history: {error}"));
         }
         changes
     }

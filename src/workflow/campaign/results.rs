@@ -40,7 +40,7 @@ impl Results {
         match store.and_then(|store| store.describe(&progress.summary).map(|()| store)) {
             Ok(store) => Ok(Results { store: Some(store), gate }),
             Err(error @ StoreError::Io { .. }) => {
-                Err(Failed::trouble(format!("cannot store results: {error}; choose another folder with --out")))
+                Err(Failed::trouble(format!("cannot store results: {error}; choose another directory with --out")))
             }
             Err(error) => Err(Failed::usage(error)),
         }

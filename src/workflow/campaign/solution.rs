@@ -38,7 +38,7 @@ pub(crate) fn solution(args: &SubjectArgs) -> Result<Option<Solution>, Failed> {
         Found::Unknown(folders) => {
             let folders = list(&folders, |folder: &PathBuf| folder.display().to_string());
             format!(
-                "{missing}. There is other Go code in:{folders}\nName the folder of a solution:\n  {} --go DIR",
+                "{missing}. There is other Go code in:{folders}\nName the directory of a solution:\n  {} --go DIR",
                 command()
             )
         }

@@ -154,7 +154,7 @@ fn order_runs(plan: &Plan) -> Progress {
 
 fn cannot_trace(plan: &Plan, error: &io::Error) -> Failed {
     Failed::trouble(format!(
-        "cannot write traces to {}: {error}; choose another folder with --out, or --traces none",
+        "cannot write traces to {}: {error}; choose another directory with --out, or --traces none",
         plan.storage.traces.folder.display()
     ))
 }

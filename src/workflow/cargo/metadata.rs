@@ -119,7 +119,7 @@ fn choose_package<'a>(all: &'a [Value], folder: &Path) -> Result<&'a Value, Fail
         _ => {
             let folders: Vec<String> = users.iter().map(|package| folder_of(package).display().to_string()).collect();
             Err(Failed::usage(format!(
-                "several crates of this workspace use raftlab. Go to the folder of one:\n  {}",
+                "several crates of this workspace use raftlab. Go to the directory of one:\n  {}",
                 folders.join("\n  ")
             )))
         }

@@ -87,9 +87,9 @@ fn profile_of(program: &Path, original: &Crate) -> io::Result<String> {
     match below.and_then(|path| path.parent()?.iter().rfind(|name| *name != "examples")?.to_str()) {
         Some("debug") => Ok("dev".to_owned()),
         Some(profile) => Ok(profile.to_owned()),
-        None => {
-            Err(io::Error::other("this program is not in cargo's folder `target`; run `raftlab` in the crate's folder"))
-        }
+        None => Err(io::Error::other(
+            "this program is not in cargo's directory `target`; run `raftlab` in the crate's directory",
+        )),
     }
 }
 

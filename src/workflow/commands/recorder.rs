@@ -140,7 +140,7 @@ impl Recorder {
             }),
             CampaignEvent::Planned(summary) => self.store(|results| results.set_iterations(summary)),
             CampaignEvent::PutOff(test) => {
-                self.human.begin(&format!("put off {}, because a run takes far longer than usual", test.path()));
+                self.human.begin(&format!("postponed {}, because a run takes far longer than usual", test.path()));
             }
             CampaignEvent::Working(activities) => self.human.show_activities(activities),
             CampaignEvent::TraceFailed(error) => {

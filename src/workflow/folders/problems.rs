@@ -115,10 +115,10 @@ impl RecordFile {
 
 fn read(path: &Path) -> io::Result<Content> {
     let unreadable = |reason: &dyn std::fmt::Display| {
-        io::Error::other(format!("{}: {reason}; remove this file to begin a new record", path.display()))
+        io::Error::other(format!("{}: {reason}; remove this file to start a new problem history", path.display()))
     };
     if !is_regular(path) {
-        return Err(unreadable(&"it is no plain file"));
+        return Err(unreadable(&"it is not a regular file"));
     }
     let text = read_text(path).map_err(|error| unreadable(&error))?;
     let content: Content = serde_json::from_slice(text.as_bytes()).map_err(|error| unreadable(&error))?;

@@ -76,7 +76,7 @@ fn create_default(runs: &Path) -> io::Result<()> {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => owned::create_folder(runs),
         Ok(()) if runs.is_symlink() => {
             output::note(&format!(
-                "{RUNS} is a link to a folder outside of src. The course's Makefile leaves the results out, but `zip -r` \
+                "{RUNS} is a link to a directory outside of src. The course's Makefile leaves the results out, but `zip -r` \
                  packs them: use `zip -ry`"
             ));
             Ok(())
@@ -249,7 +249,7 @@ pub(super) fn all_below(src: &Path) -> Vec<PathBuf> {
 /// Returns a note if the campaigns in [`RUNS`] take much space.
 pub(crate) fn size_note() -> Option<&'static str> {
     const MUCH: u64 = 1_000_000_000;
-    const NOTE: &str = "the results in raftlab-runs take more than 1 GB. `raftlab clean --results` removes them, and keeps the record of your open problems";
+    const NOTE: &str = "the results in raftlab-runs take more than 1 GB. `raftlab clean --results` removes them, and keeps your problem history";
     let mut total: u64 = 0;
     let mut counted = BTreeSet::new();
     // A campaign's folder can be a link.
@@ -284,7 +284,7 @@ fn shared_inode(_: &fs::Metadata) -> Option<u64> {
 
 /// Returns warnings about results that the course's Makefile would pack with a solution. `campaign` is the current one.
 pub(crate) fn in_hand_in(solution: &Path, campaign: &Path) -> Vec<String> {
-    const HARM: &str = "The course's Makefile packs them, and deletes a hand-in of 20 MB";
+    const HARM: &str = "The course's Makefile packs them, and deletes a submission of 20 MB";
     let Some(src) = hand_in_around(solution) else { return vec![] };
     let mut warnings = Vec::new();
     for runs in all_below(&src).iter().filter(|runs| is_real_folder(runs)) {
@@ -296,7 +296,7 @@ pub(crate) fn in_hand_in(solution: &Path, campaign: &Path) -> Vec<String> {
         }
     }
     if !campaign.starts_with(RUNS) && hand_in_around(campaign) == Some(src) {
-        warnings.push(format!("--out puts the results into src. {HARM}. Choose a folder outside of src"));
+        warnings.push(format!("--out puts the results into src. {HARM}. Choose a directory outside of src"));
     }
     warnings
 }

@@ -15,10 +15,10 @@ pub(crate) fn find(given: Option<&Path>) -> Result<PathBuf, Failed> {
         return if is_root(root) { Ok(absolute(root)) } else { Err(not_a_root(root)) };
     }
     let here =
-        std::env::current_dir().map_err(|error| Failed::trouble(format!("there is no current folder: {error}")))?;
+        std::env::current_dir().map_err(|error| Failed::trouble(format!("there is no current directory: {error}")))?;
     here.ancestors().find(|folder| is_root(folder)).map(absolute).ok_or_else(|| {
         Failed::usage(format!(
-            "neither {} nor a folder above it has `{GALLERY}`; run this command in a clone of raftlab's repository, or \
+            "neither {} nor a directory above it has `{GALLERY}`; run this command in a clone of raftlab's repository, or \
              name the clone with --root",
             here.display()
         ))

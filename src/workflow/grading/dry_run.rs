@@ -29,14 +29,14 @@ impl Planned {
         self.keeps_runs = earlier::rescore(grade, &folder.path.join(&self.name), &folder.class.terms).is_ok();
         grade.adjust(self.adjustments.clone());
         if self.is_unreadable {
-            grade.summary.obstacle = Some("its hand-in cannot be read".to_owned());
+            grade.summary.obstacle = Some("its submission cannot be read".to_owned());
         }
     }
 
     /// Says why the hand-in would be built and run, if it would.
     fn work(&self) -> Option<String> {
         let reason = match &self.stored {
-            None => "a new hand-in".to_owned(),
+            None => "a new submission".to_owned(),
             Some(grade) if self.keeps_runs && (grade.is_final() || self.is_unreadable) => return None,
             Some(_) if self.keeps_runs => "runs are missing".to_owned(),
             Some(grade) => match grade.final_score() {

@@ -96,9 +96,9 @@ impl Earlier {
                     continue;
                 }
                 let remedy = if is_of_class {
-                    format!("Add {CHANGE} to count it anyway, and then grade that hand-in again with --resume")
+                    format!("Add {CHANGE} to count it anyway, and then grade that submission again with --resume")
                 } else {
-                    "Grade the hand-ins into another --out".to_owned()
+                    "Grade the submissions into another --out".to_owned()
                 };
                 let (path, test) = (path.display(), test.info.path());
                 return Err(Failed::usage(format!("{path} has no runs of {test}. No grade has changed. {remedy}")));
@@ -154,7 +154,7 @@ pub(super) fn check_seeds(grade: &Grade, folder: &ClassFolder) -> Result<(), Fai
 fn refusal(path: &Path, difference: &OtherRuns) -> Failed {
     Failed::usage(format!(
         "{} has been graded in another way: {difference}. No grade has changed. Use the same options as then, or grade \
-         the hand-ins into another --out",
+         the submissions into another --out",
         path.display()
     ))
 }
@@ -179,14 +179,14 @@ pub(super) fn rescore(grade: &mut Grade, folder: &Path, terms: &ClassTerms) -> R
 fn check_short_runs(grade: &Grade, folder: &Path, policy: &Policy) -> Result<(), Failed> {
     let earlier = "has been graded by an earlier release, which ended a run at its first error";
     if !grade.can_be_scored_by(policy) {
-        let remedy = "so its runs do not tell the score under this policy; name its hand-in, too";
+        let remedy = "so its runs do not tell the score under this policy; name its submission, too";
         return Err(Failed::usage(format!("{} {earlier}, {remedy}", folder.display())));
     }
     if grade.has_short_runs()
         && grade.summary.symptoms.broken_rules().next().is_some()
         && !policy.deductions().is_empty()
     {
-        let remedy = "so a deduction can be missing; name its hand-in, too, to repeat its runs";
+        let remedy = "so a deduction can be missing; name its submission, too, to repeat its runs";
         output::warning(&format!("{} {earlier}, {remedy}", folder.display()));
     }
     Ok(())

@@ -120,7 +120,7 @@ impl Files {
             let Some(file) = wanted else { continue };
             if submissions > 1 {
                 return Err(Failed::usage(format!(
-                    "{option} only works for one submission; in a class, each submission's folder has its own file"
+                    "{option} only works for one submission; in a class, each submission's directory has its own file"
                 )));
             }
             outputs::check_score(file)?;
@@ -300,7 +300,7 @@ impl Files {
             (book.identify(&self.roster), "not in the roster, or not clearly"),
             (
                 book.doubled(),
-                "of the same student, so not in canvas.csv until you move the folders of the outdated hand-ins away",
+                "of the same student, so not in canvas.csv until you move the directories of the outdated submissions away",
             ),
         ];
         for (names, what) in lists.into_iter().filter(|(names, _)| !names.is_empty()) {
@@ -349,7 +349,7 @@ impl Files {
     /// Says where the files are.
     pub(crate) fn summary(&self) -> String {
         format!(
-            "grades in {}: grades.html, students.csv, canvas.csv, and a folder for each submission",
+            "grades in {}: grades.html, students.csv, canvas.csv, and a directory for each submission",
             self.folder.path.display()
         )
     }
@@ -383,7 +383,7 @@ pub(crate) fn write_all(mut files: Files, adjusts: Option<&str>) -> Result<Exit,
     files.folder.save().map_err(wrong)?;
     let mut errors = files.end(&[], &mut |text| output::warning(&text));
     for grade in files.earlier.iter().filter(|grade| grade.final_score().is_none()) {
-        let reason = grade.not_graded().unwrap_or("runs are missing; grade its hand-in with --resume");
+        let reason = grade.not_graded().unwrap_or("runs are missing; grade its submission with --resume");
         let text = format!("{} is not graded: {reason}", grade.name);
         match adjusts {
             Some(name) if name != grade.name => output::warning(&text),

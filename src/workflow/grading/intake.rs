@@ -71,7 +71,9 @@ pub(crate) fn check(args: &GradeArgs) -> Result<(), Failed> {
         return Err(Failed::usage(format!("the submission {path} is not there{}", hint.unwrap_or_default())));
     }
     if args.student.is_some() && args.submissions.len() > 1 {
-        return Err(Failed::usage("--student names the owner of one hand-in; grade the others with another command"));
+        return Err(Failed::usage(
+            "--student names the owner of one submission; grade the others with another command",
+        ));
     }
     adjusting::request(args)?;
     args.raftlab.as_ref().map_or(Ok(()), |_| place::raftlab(args).map(drop))
@@ -86,7 +88,7 @@ impl Intake {
         };
         let elsewhere = args.dry_run.then(tempfile::tempdir).transpose();
         let elsewhere =
-            elsewhere.map_err(|error| Failed::trouble(format!("cannot create a temporary folder: {error}")))?;
+            elsewhere.map_err(|error| Failed::trouble(format!("cannot create a temporary directory: {error}")))?;
         let parent = elsewhere.as_ref().map_or(&*folder.path, tempfile::TempDir::path);
         let work = WorkFolder::new(parent, ".raftlab-unpacked")?;
         let out = folder.path.canonicalize().unwrap_or_else(|_| folder.path.clone());
@@ -94,7 +96,7 @@ impl Intake {
         let is_single = args.is_for_autograder() || args.student.is_some();
         let mut all = uploads(&args.submissions, !is_single, &work.0, &out, &mut |text| output::warning(&text))?;
         if all.is_empty() {
-            return Err(Failed::nothing("name at least one folder with a submission"));
+            return Err(Failed::nothing("name at least one directory with a submission"));
         }
         if let [only] = &mut all[..] {
             name_owner(only, args, folder)?;
@@ -102,7 +104,7 @@ impl Intake {
         let renamed = if args.student.is_none() { name_in_class(&mut all, slice, args, folder)? } else { Vec::new() };
         check_apart(&all, &out)?;
         let names = all.iter().map(|upload| upload.name.clone()).collect();
-        let progress = Progress::new(Progress::wanted_by(args), all.len() as u64, "hand-ins unpacked");
+        let progress = Progress::new(Progress::wanted_by(args), all.len() as u64, "submissions unpacked");
         let (mut hand_ins, mut editions) = (Vec::new(), Vec::new());
         // All slices must number the labs alike.
         let needed = (1..)
@@ -150,7 +152,7 @@ fn name_in_class(
     // A slice does not know the grades of the others, so the merge matches different names.
     let names = Naming::new(folder, &owners).names(slice.of() == 1, Answer::of(args)).map_err(|doubts| {
         let problem = format!(
-            "raftlab cannot tell whether these hand-ins replace the grades with their names:{}",
+            "raftlab cannot tell whether these submissions replace the grades with their names:{}",
             indented(&doubts)
         );
         unclear(&problem, "To keep the stored grades, and add new ones", "To replace the stored grades", CHANGE)
@@ -171,7 +173,7 @@ fn name_owner(upload: &mut Upload, args: &GradeArgs, folder: &ClassFolder) -> Re
     let Some(typed) = args.student.as_deref().map(str::trim) else {
         if upload.is_anonymous() && !args.is_for_autograder() {
             output::warning(&format!(
-                "the archive does not tell whose it is, so it gets the name of its folder, {}; --student NAME names its owner",
+                "the archive does not identify its owner, so it gets the name of its directory, {}; --student NAME names its owner",
                 upload.name
             ));
         }
@@ -201,7 +203,7 @@ fn name_owner(upload: &mut Upload, args: &GradeArgs, folder: &ClassFolder) -> Re
 fn check_apart(uploads: &[Upload], out: &Path) -> Result<(), Failed> {
     match uploads.iter().find(|upload| upload.is_in(&out.join(&upload.name))) {
         Some(upload) => Err(Failed::usage(format!(
-            "{} contains a hand-in, so it cannot also be the folder of its grade; choose another --out",
+            "{} contains a submission, so it cannot also be the directory of its grade; choose another --out",
             out.join(&upload.name).display()
         ))),
         None => Ok(()),

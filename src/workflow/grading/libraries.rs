@@ -9,8 +9,8 @@ use crate::grade::{Language, download_libraries};
 use crate::report::count;
 
 pub(crate) fn download(args: &GradeArgs) -> Result<Exit, Failed> {
-    let work =
-        tempfile::tempdir().map_err(|error| Failed::trouble(format!("cannot create a temporary folder: {error}")))?;
+    let work = tempfile::tempdir()
+        .map_err(|error| Failed::trouble(format!("cannot create a temporary directory: {error}")))?;
     let intake = Intake::read(args, &super::folder::open(work.path())?)?;
     let (mut complete, mut exit) = (0, Exit::Passed);
     let mut chosen = None;
@@ -36,7 +36,7 @@ pub(crate) fn download(args: &GradeArgs) -> Result<Exit, Failed> {
     }
     output::say(&format!(
         "all libraries are here for {} in Go; now grade without --download-libraries",
-        count(complete, "hand-in")
+        count(complete, "submission")
     ));
     Ok(exit)
 }

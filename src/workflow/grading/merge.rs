@@ -149,7 +149,7 @@ fn transfers(parts: &[Part], whole: &ClassFolder, stored: &Earlier) -> Result<Ve
                     return Err(cannot_tell(whole, &[doubt]));
                 }
                 Relation::Newer | Relation::Older | Relation::Unclear => {
-                    output::say(&format!("{} keeps its later hand-in", to.display()));
+                    output::say(&format!("{} keeps its later submission", to.display()));
                     Action::Skip
                 }
             };
@@ -171,7 +171,7 @@ fn transfers(parts: &[Part], whole: &ClassFolder, stored: &Earlier) -> Result<Ve
 fn cannot_tell(whole: &ClassFolder, doubts: &[String]) -> Failed {
     Failed::usage(format!(
         "raftlab cannot tell whether these grades replace those in {}:{}\nNothing has changed. Merge into another --out, or \
-         grade the download into that folder with --resume, which lets you choose",
+         grade the download into that directory with --resume, which lets you choose",
         whole.path.display(),
         indented(doubts)
     ))

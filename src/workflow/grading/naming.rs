@@ -75,7 +75,7 @@ impl<'a> Naming<'a> {
         let name = &hand_in.name;
         let [new, old] =
             [hand_in, grade].map(|owner| owner.id().map_or("no ID".to_owned(), |id| format!("the ID {}", shown(id))));
-        let facts = format!("{name}: the new hand-in has {new}, and the stored one has {old}");
+        let facts = format!("{name}: the new submission has {new}, and the stored one has {old}");
         match hand_in.compare(grade) {
             Identity::Same | Identity::Overlapping => Claim::Owns,
             Identity::Different if !self.can_be_group(hand_in, grade) => Claim::IsNamesake,

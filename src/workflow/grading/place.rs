@@ -29,7 +29,7 @@ fn is_clone(folder: &Path) -> bool {
 pub(crate) fn cache(args: &GradeArgs) -> Result<PathBuf, Failed> {
     let cache = args.cache.clone().or_else(|| Some(users_folder()?.join(env!("CARGO_PKG_VERSION"))));
     let cache =
-        cache.ok_or_else(|| Failed::usage("HOME is not set; name a folder for compiled libraries with --cache"))?;
+        cache.ok_or_else(|| Failed::usage("HOME is not set; name a directory for compiled libraries with --cache"))?;
     std::path::absolute(&cache).map_err(|error| Failed::usage(format!("--cache {}: {error}", cache.display())))
 }
 

@@ -19,7 +19,7 @@ pub(crate) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
         )));
     }
     if adjusting::request(args)?.is_none() && args.student.is_some() {
-        return Err(Failed::usage("--student needs the student's hand-in, --adjust or --set-score"));
+        return Err(Failed::usage("--student needs the student's submission, --adjust or --set-score"));
     }
     let mut folder = super::folder::open_for(args)?;
     let mut earlier = Earlier::read_whole(&mut folder)?;
@@ -67,7 +67,9 @@ fn adjust(args: &GradeArgs, typed: &str, folder: &mut ClassFolder, earlier: &mut
         let adjusted = Adjusted { name: &name, current, computed, max: grade.max(), repeats_hand_in: false };
         grade.adjust(adjusting::decide(args, &mut folder.class, adjusted)?);
         if details.delivery == Delivery::Absent && !grade.adjustments.is_empty() && !grade.has_set_score() {
-            return Err(Failed::usage(format!("{typed} has no hand-in, and so no score to adjust; use --set-score")));
+            return Err(Failed::usage(format!(
+                "{typed} has no submission, and so no score to adjust; use --set-score"
+            )));
         }
     }
     Ok(name)

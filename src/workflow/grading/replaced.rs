@@ -91,8 +91,8 @@ pub(super) fn is_requested(args: &GradeArgs, name: &str, sources: &str, folder: 
     if kept.iter().all(|kept| Details::read(kept).delivery == Delivery::Uploaded) {
         return Ok(true);
     }
-    let problem = format!("a later hand-in of {name} has replaced this one.");
-    Err(unclear(&problem, "To keep the later hand-in", "To bring this one back", RESTORE))
+    let problem = format!("a later submission of {name} has replaced this one.");
+    Err(unclear(&problem, "To keep the later submission", "To bring this one back", RESTORE))
 }
 
 #[cfg(test)]

@@ -29,7 +29,7 @@ pub(crate) fn run(args: &GradeArgs, class: &Class, language: Language) -> Result
     };
     problem.map_or(Ok(()), |problem| {
         Err(Failed::trouble(format!(
-            "raftlab's own reference in {language:?} fails here, so no hand-in in this language is graded. Check the limits and the \
+            "raftlab's own reference in {language:?} fails here, so no submission in this language is graded. Check the limits and the \
              permissions, and that {} has space:\n{problem}",
             class.out.display()
         )))

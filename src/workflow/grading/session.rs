@@ -121,7 +121,7 @@ impl Session {
         for Planned { name, stored, adjustments: own, keeps_runs, .. } in self.planned.drain(..) {
             if !keeps_runs && !is_adjusting && stored.as_ref().is_some_and(Grade::has_set_score) {
                 output::warning(&format!(
-                    "the score of {name} is set by hand, so the new hand-in does not change it; `--adjust none` lets it count"
+                    "the score of {name} is set by hand, so the new submission does not change it; `--adjust none` lets it count"
                 ));
             }
             // A grade that could not be read can still have an adjustment in its folder.
@@ -202,7 +202,7 @@ fn compare(
     earlier: &Earlier,
 ) -> Result<Comparison, Failed> {
     let launcher = plan::this_program()?;
-    let progress = Progress::new(Progress::wanted_by(args), intake.hand_ins.len() as u64, "hand-ins compared");
+    let progress = Progress::new(Progress::wanted_by(args), intake.hand_ins.len() as u64, "submissions compared");
     let mut comparison = Comparison::default();
     let (mut skipped, mut unclear) = (BTreeMap::new(), Vec::new());
     for (upload, hand_in) in progress.bar.wrap_iter(intake.hand_ins.iter()) {
@@ -258,7 +258,7 @@ fn compare(
         return Err(replaced::question(&unclear));
     }
     for (name, reason) in &skipped {
-        output::say(&format!("{name}: this hand-in is skipped, because {reason}"));
+        output::say(&format!("{name}: this submission is skipped, because {reason}"));
     }
     intake.hand_ins.retain(|(upload, _)| !skipped.contains_key(&upload.name));
     Ok(comparison)
@@ -271,7 +271,7 @@ fn check_owner_is_known(args: &GradeArgs, folder: &ClassFolder, name: &str) -> R
         return Ok(());
     }
     Err(Failed::usage(format!(
-        "the archive does not tell whose it is, and {name} already has a grade for other sources. Nothing has changed. Name \
+        "the archive does not identify its owner, and {name} already has a grade for other sources. Nothing has changed. Name \
          its owner with --student NAME, or add {CHANGE} to replace the grade of {name}"
     )))
 }

@@ -13,7 +13,7 @@ use crate::sources::Raftlab;
 pub(crate) fn folder(folder: &Path) -> Result<Raftlab, Failed> {
     let manifest = folder.join("Cargo.toml");
     let wrong = |why: String| {
-        Failed::usage(format!("--raftlab {}: {why}; name the folder of raftlab's own Cargo.toml", folder.display()))
+        Failed::usage(format!("--raftlab {}: {why}; name the directory of raftlab's own Cargo.toml", folder.display()))
     };
     let text = fs::read_to_string(&manifest)
         .map_err(|error| wrong(format!("there is no raftlab here: {}: {error}", manifest.display())))?;

@@ -18,7 +18,7 @@ use crate::workflow::folders::revision::Checkout;
 use crate::workflow::options::SubjectArgs;
 use crate::workflow::output;
 
-const NO_SOLUTION: &str = "has no solution in this folder";
+const NO_SOLUTION: &str = "has no solution in this directory";
 
 pub(crate) enum OldProgram {
     Go(Box<Subject>),

@@ -38,10 +38,10 @@ impl Subject {
         match if is_raftlab { solution(args)? } else { None } {
             Some(solution) => Subject::in_go(solution),
             None if args.go_version.is_some() => Err(Failed::usage(
-                "--go-version is for a Go solution, and there is none here: name its folder with --go",
+                "--go-version is for a Go solution, and there is none here: name its directory with --go",
             )),
             None if args.reference_raft => Err(Failed::usage(
-                "--reference-raft is for the services of a Go solution, and there is none here: name its folder with --go",
+                "--reference-raft is for the services of a Go solution, and there is none here: name its directory with --go",
             )),
             None => {
                 let kind = if own.is_reference() { Kind::Reference } else { Kind::Crate };

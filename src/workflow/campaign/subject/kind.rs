@@ -50,7 +50,8 @@ impl Subject {
 
     /// Returns a sentence that keeps users from taking the reference's results for their own.
     pub(crate) fn reference_note(&self) -> Option<&'static str> {
-        matches!(self.kind, Kind::Reference).then_some("raftlab has tested the reference, which is its own solution.")
+        matches!(self.kind, Kind::Reference)
+            .then_some("raftlab tested the reference, which is its built-in solution, and not your code.")
     }
 
     pub(crate) fn say_if_reference(&self) {

@@ -196,7 +196,7 @@ fn later_name(name: &str) -> Option<String> {
     let same = Lab::course(Edition::To2023).tests().find(|test| test.info.name == meant[0].info.name)?.clone();
     Some(format!(
         "there is no part or test `{name}`: there is no Go solution here, so parts are numbered as until 2023. Use `{}`, or add \
-         `--edition 2024`, or go to your solution's folder",
+         `--edition 2024`, or go to your solution's directory",
         if meant.len() == 1 { same.path() } else { same.info.part.clone() },
     ))
 }

@@ -102,7 +102,7 @@ impl Subject {
                 }
             }
             _ if lab.is_go_only() => {
-                format!("{path} tests the {title} of a solution in Go (`{}`), and there is none", lab.name())
+                format!("{path} tests the {title} of a Go solution (`{}`), and there is none", lab.name())
             }
             (None, service) => format!(
                 "{path} tests a {title}, but this implementation has none: start it with \

@@ -42,7 +42,7 @@ pub(super) fn select(args: &GradeArgs, of_hand_ins: &[Services], class: &ClassFi
     let Some(usual) = fitting.next() else { return Selection::of(args, editions[0], class) };
     match fitting.find(|other| count(other.services) > 0 && usual.names() != other.names()) {
         Some(other) => Err(Failed::usage(format!(
-            "--test {} is ambiguous: {} of the hand-ins number the labs as {}, and {} as {}. Add\n  \
+            "--test {} is ambiguous: {} of the submissions number the labs as {}, and {} as {}. Add\n  \
              --edition {} for {}, or\n  --edition {} for {}",
             args.tests.join(","),
             count(usual.services.min(other.services)),

@@ -54,7 +54,7 @@ pub(in crate::workflow::grading) fn update(
         && !request.has_known_texts
     {
         return Err(Failed::usage(format!(
-            "{} has been graded in another way: it has no runs of {}. Without --test and --lab, a hand-in gets the tests of \
+            "{} has been graded in another way: it has no runs of {}. Without --test and --lab, a submission gets the tests of \
              its class. Grade other tests into another --out",
             args.out.display(),
             test.path()
