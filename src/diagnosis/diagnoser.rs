@@ -103,7 +103,7 @@ impl Diagnoser<'_> {
         let reason = match probed.explain(test, self.config, seed, run, findings, gives_up) {
             Ok((found, theirs)) if theirs == digest => return found,
             Ok((found, _)) if found.iter().any(|one| one.search == Search::GivenUp) => "the run is too long".to_owned(),
-            Ok(_) => "the copy has played another run".to_owned(),
+            Ok(_) => "the copy behaved differently from your program".to_owned(),
             Err(_) if gives_up() => {
                 return own.into_iter().map(|one| Diagnosis { search: Search::GivenUp, ..one }).collect();
             }

@@ -301,7 +301,7 @@ impl TestRuns {
         self.runs.iter().map(|(iteration, run)| (*iteration, run.digest)).collect()
     }
 
-    /// Returns the sums that people look for in the file. Figures are means per run.
+    /// Returns the sums that people look for in the file. Metrics are means per run.
     fn sums(&self) -> Sums {
         let runs = self.runs.len() as u64;
         let mean = |of: fn(&Played) -> u64| self.runs.values().map(of).sum::<u64>() / runs.max(1);

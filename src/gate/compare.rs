@@ -238,7 +238,7 @@ fn withdraw_verdicts(comparison: &mut Comparison) {
         row.verdict = Some(Verdict::Same);
     }
     if has_differed {
-        let remark = "both sides have the same program, so what only one of them shows is no change";
+        let remark = "both campaigns tested the same program, so any difference between them is chance";
         comparison.remarks.push(remark.to_owned());
     }
     let failed = comparison.overall.iter().filter(|row| row.judgement.kind == Kind::NewTest);
@@ -539,7 +539,7 @@ fn remark_on_certainty(comparison: &mut Comparison, thresholds: &Thresholds) {
         let what = if sees_large_changes {
             "judge small changes".to_owned()
         } else {
-            format!("call any{other} figure better or worse")
+            format!("call any{other} metric better or worse")
         };
         comparison.remarks.push(format!("too few runs differ to {what} ({most} at most); use more --iterations"));
     } else if comparison.rows().any(|(_, row)| row.is_suspect) {

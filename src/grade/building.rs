@@ -63,7 +63,7 @@ struct Plan {
 }
 
 const NO_SOURCES: &str = "there are no sources: hand in the course's repository with its package `raft` in Go, or the crate's \
-                          folder in Rust";
+                          directory in Rust";
 
 const CHANGED: &str = "its files have changed during the grading; --resume grades the new ones";
 

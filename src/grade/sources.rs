@@ -39,7 +39,7 @@ impl Sources<'_> {
                 Ok(Sources::Go(GoSources::read(path, class.conditions.unsafe_code, completeness)?, go))
             }
             (Language::Rust, ..) if class.has_reference_raft() => {
-                Err(Failure::Obstacle("--reference-raft is for Go; grade a hand-in in Rust without it".to_owned()))
+                Err(Failure::Obstacle("--reference-raft is for Go; grade a Rust submission without it".to_owned()))
             }
             (Language::Rust, _, Some(library)) => {
                 Ok(Sources::Rust(read_rust(name, path, &class.conditions, &class.launcher)?, library))

@@ -11,7 +11,7 @@ pub(crate) struct InTheWay(pub(crate) PathBuf);
 
 impl InTheWay {
     pub(crate) const REASON: &str =
-        "raftlab has not written this, and will not replace it; move it away, or choose another place for the output";
+        "raftlab did not write this, and will not replace it; move it away, or choose another place for the output";
 
     pub(crate) fn error(path: &Path) -> io::Error {
         io::Error::new(io::ErrorKind::AlreadyExists, InTheWay(path.to_owned()))

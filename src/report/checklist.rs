@@ -55,7 +55,7 @@ pub(super) fn result_line(result: &RunResult, summary: &Summary, has_new_failure
     }
     let verdict = match run.checks_met {
         Some(true) if run.outcome.passed() => "passed ".green(),
-        Some(true) => "passed ".yellow(),
+        Some(true) => "VIOLATED".yellow(),
         Some(false) => "FAILED ".red().bold(),
         None => "unknown".yellow(),
     };
@@ -73,7 +73,8 @@ pub(super) fn result_line(result: &RunResult, summary: &Summary, has_new_failure
     if run.checks_met == Some(true) && !run.outcome.passed() {
         // A run of the slow machine also has the errors of the normal one.
         let needs_slow_machine = run.outcome.finding().is_some_and(Finding::is_of_slow_machine);
-        line += if needs_slow_machine { ", with an error on a slow machine" } else { ", with an error" };
+        line += ": the test passed, but broke a rule";
+        line += if needs_slow_machine { " in a rerun with scheduling delays" } else { "" };
     }
     Some(line + cache_mark(sums.cached == sums.played))
 }

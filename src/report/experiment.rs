@@ -7,15 +7,15 @@ use crate::runner::internal::TestSummary;
 /// Compares the runs with the student's `own` Raft and with the `reference`. `replay` repeats the latter.
 pub(crate) fn experiment_text(own: &TestSummary, reference: &TestSummary, replay: &ReplayCommand) -> String {
     let meaning = if reference.checks_failed() > 0 {
-        "look at your service: it has a mistake, or relies on something that only your Raft does"
+        "look at your service: it has a bug, or relies on something that only your Raft does"
     } else if reference.cut_short > 0 {
-        "this does not tell where the mistake is"
+        "this does not tell where the bug is"
     } else if reference.failed() > 0 {
         "a pass proves little, because the timing differs; there is still an error with that Raft, so fix it first"
     } else if own.played - own.checks_met < 2 {
-        "one failure does not tell where the mistake is, because the timing differs; run this test more often"
+        "one failure does not tell where the bug is, because the timing differs; run this test more often"
     } else {
-        "this points to your Raft, but is no proof: the timing differs, which can hide a mistake in the service"
+        "this points to your Raft, but is no proof: the timing differs, which can hide a bug in the service"
     };
     let failure = reference.failures.iter().min_by_key(|failure| failure.run.checks_met != Some(false));
     let repeat = failure.map(|failure| format!("\n    repeat  {}", replay.of_run(failure))).unwrap_or_default();

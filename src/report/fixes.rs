@@ -24,12 +24,12 @@ fn reason(change: Change, test: &str) -> String {
     let text = match change {
         Change::Fixed { runs } => &format!("not in {}", count(runs, "new run")),
         Change::Unconfirmed { runs, needed } => &format!("{runs} of the {needed} new runs that confirm a fix"),
-        Change::NotRepeated => &format!("a fix also needs its reported run, which `check {}` repeats", line(test)),
+        Change::NotRepeated => &format!("the run that showed it must pass, too; `check {}` reruns it", line(test)),
         Change::NotReached => "its runs ended too early",
         Change::TestChanged => "its test has changed",
-        Change::Unchecked => "its rule has judged none of these runs",
+        Change::Unchecked => "its rule could check none of these runs",
         Change::Hidden => "runs still fail in this way, perhaps for another reason",
-        Change::StepRemains { line } => &format!("no run fails for it now, but line {line} still makes the mistake"),
+        Change::StepRemains { line } => &format!("no run fails for it now, but line {line} is still wrong"),
         Change::NotExecuted { line, runs: 0 } => {
             &format!("these tests no longer reach line {line}, so it may still be wrong")
         }
@@ -37,7 +37,7 @@ fn reason(change: Change, test: &str) -> String {
             &format!("these tests now rarely reach line {line}, so it may still be wrong")
         }
         Change::LineReported { line } => &format!("not seen in this form, but another report begins at line {line}"),
-        Change::Unchanged => "not in these runs, but the code is the same",
+        Change::Unchanged => "not seen in these runs, but the code has not changed",
         Change::StillThere | Change::Back | Change::New => return String::new(),
     };
     format!(" ({text})")
@@ -170,7 +170,7 @@ pub(super) fn changes_since_last_check(changes: &[&Changed], terms: &Terms) -> V
         line("Still open, because another report begins at its line:", |change| {
             matches!(change, Change::LineReported { .. })
         }),
-        line("Not checked, because its rule has judged none of these runs:", |change| change == Change::Unchecked),
+        line("Not checked, because its rule could check none of these runs:", |change| change == Change::Unchecked),
         line("Not checked, because its test has changed:", |change| change == Change::TestChanged),
         line("Not checked, because a similar problem can hide it:", |change| change == Change::Hidden),
         line("Still open, although no run fails for it:", |change| {

@@ -53,13 +53,13 @@ const RULES: &[(&str, &str, &str)] = &[
     ("repeated request", "a request that is repeated without a pause", "a server repeated a request without a pause"),
     ("snapshot traffic", "a snapshot that is sent too often", "a leader sent a snapshot too often"),
     ("campaign pace", "elections without a timeout between them", "a server started elections too fast"),
-    ("snapshot progress", "a leader that does not go on after a snapshot", "a leader got stuck after a snapshot"),
+    ("snapshot progress", "a leader that sends no entries after a snapshot", "a leader got stuck after a snapshot"),
     ("inherited entries", "entries of earlier terms that stay uncommitted", "a leader left old entries uncommitted"),
     ("state truth", "a wrong report of the term or the role", "a server reported a wrong term or role"),
     ("request truth", "a request that does not match its sender's log", "a server sent a request that its log contradicts"),
     ("grant rule", "a vote that is wrongly given or not remembered", "a server gave a vote wrongly, or forgot it"),
     ("vote reset", "a vote that is kept in a new term", "a server kept its vote in a new term"),
-    ("role transitions", "a change of role that Figure 4 lacks", "a server changed its role in a forbidden way"),
+    ("role transitions", "a role transition that Figure 4 does not allow", "a server changed its role in a forbidden way"),
     ("leader append-only", "a leader that changes its own entries", "a leader changed its own entries"),
     ("log matching", "logs that differ before a common entry", "two logs differed before a common entry"),
     ("reply truth", "a reply that does not match the follower's log", "a follower sent a reply that its log contradicts"),
@@ -139,7 +139,7 @@ pub(crate) fn full_name(Name { finding, diagnosis, has_duty }: &Name, terms: &Te
     let is_named = |function: &&str| id.unwritten().is_some() || id.functions().next() == Some(*function);
     line(&match id.function_of_step().filter(|function| !is_named(function)) {
         Some(function) if id.functions().next().is_none() => format!("{name}, in {function}"),
-        Some(function) if diagnosis.is_proven() => format!("{name}, after a mistake in {function}"),
+        Some(function) if diagnosis.is_proven() => format!("{name}, after a bug in {function}"),
         Some(function) => format!("{name}, after a suspicious step in {function}"),
         None => name,
     })
@@ -196,7 +196,7 @@ mod tests {
         let fact =
             Fact::Panicked { who: String::new(), restarted: false, place: "a.go:9".to_owned(), message: String::new() };
         let panic = Finding::new("panic", vec![fact]);
-        assert_eq!(name(&panic, true, false), "the code panicked in apply, after a mistake in vote");
+        assert_eq!(name(&panic, true, false), "the code panicked in apply, after a bug in vote");
         assert_eq!(name(&panic, false, false), "the code panicked in apply, after a suspicious step in vote");
     }
 

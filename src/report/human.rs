@@ -376,7 +376,7 @@ fn passed_line(result: &RunResult) -> String {
 const HEAD: [&str; 9] =
     ["test", "passed", "failed", "rule errors", "virtual s", "RPCs", "bytes", "ops", "re-election ms p50/p99/max"];
 
-/// Returns a table with one row per test. Figures are means per run.
+/// Returns a table with one row per test. Metrics are means per run.
 fn table(tests: &[&TestSummary]) -> Table {
     let mut table = Table::new();
     table.load_style(presets::NOTHING).set_header(HEAD);

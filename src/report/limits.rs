@@ -86,7 +86,7 @@ pub(super) fn special_runs(summary: &Summary) -> Vec<String> {
     if summary.measured.slow_runs > 0 {
         let runs = count(summary.measured.slow_runs, "run");
         lines.push(format!(
-            "slow machine: {runs} had an error only with stalls and slow messages, as on a busy computer"
+            "scheduling delays: {runs} had an error only when rerun with stalls and slow messages, as on a busy computer"
         ));
     }
     let mut skipped = Vec::new();

@@ -11,7 +11,7 @@ pub(super) fn pairs_table(pairs: Pairs) -> Vec<String> {
         return vec![];
     }
     let mut lines = vec![
-        format!("aimed faults: {} of {} pairs reached", pairs.reached.len(), pairs.possible.len()),
+        format!("targeted faults: {} of {} pairs reached", pairs.reached.len(), pairs.possible.len()),
         format!("{:FIRST_COLUMN$}  {}", "", DISTURBANCES.map(|(_, name)| name).join("  ")),
     ];
     for (situation, name) in SITUATIONS {
@@ -38,7 +38,7 @@ pub(super) fn situations(pairs: Pairs, aims: Aims) -> Vec<String> {
         return vec![];
     }
     let missed: Vec<&str> = all.iter().filter(|(_, has_arisen)| !has_arisen).map(|(name, _)| *name).collect();
-    let mut lines = vec![format!("aimed situations: {} of {} arose", all.len() - missed.len(), all.len())];
+    let mut lines = vec![format!("targeted situations: {} of {} arose", all.len() - missed.len(), all.len())];
     lines.extend(missed.iter().map(|name| format!("  never arose: {name}")));
     lines
 }

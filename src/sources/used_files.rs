@@ -57,9 +57,9 @@ impl UsedFiles {
         Some(match used {
             FileUse::Path(path) => format!("the servers use the file {path:?}, which is not the same"),
             FileUse::Listing(path) if path.is_empty() => {
-                "the servers list the solution's folder, which has other files".to_owned()
+                "the servers list the solution's directory, which has other files".to_owned()
             }
-            FileUse::Listing(path) => format!("the servers list the folder {path:?}, which has other files"),
+            FileUse::Listing(path) => format!("the servers list the directory {path:?}, which has other files"),
             FileUse::Everything => "the servers use many files, and the solution's files are not the same".to_owned(),
         })
     }

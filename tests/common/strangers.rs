@@ -84,7 +84,7 @@ pub(crate) fn check<T>(
             all.clone().into_iter().filter(|(path, _)| path.starts_with(bench.path("outside"))).collect::<Vec<_>>()
         };
         assert_eq!(outside(&after), outside(&before), "{context}");
-        if ended.stderr.contains("raftlab has not written this") {
+        if ended.stderr.contains("raftlab did not write this") {
             refused += 1;
             assert_eq!(ended.code, Some(2), "{context}");
             assert!(strangers.iter().any(|(name, _)| ended.stderr.contains(name)), "the path is named {context}");

@@ -148,7 +148,7 @@ fn tinykv_runs_without_an_adapter() {
 #[test]
 fn new_adapter_says_what_to_write_and_checks_its_settings() {
     let empty = Solution(Bench::new());
-    empty.run(&["new", "--adapter", "src"]).says(0, &["an empty adapter in Go"]);
+    empty.run(&["new", "--adapter", "src"]).says(0, &["an empty Go adapter"]);
     once(&empty, "3A").says(1, &["not written yet: create your server", "--> adapter.go:"]);
     let listed = empty.run(&["list"]).text().to_owned();
     assert!(listed.contains("3X/swarm-3") && !listed.contains("4A"), "{listed}");

@@ -44,7 +44,7 @@ fn old_problem_passes_and_a_new_one_fails() {
     );
     solution.line(&format!("{TEST} --save-baseline short.json")).says(0, &[]);
     let longer = solution.line("test 3B/basic-agree -n 40 --baseline short.json --allow-known");
-    longer.says(0, &["1 error remains", "both sides have the same program"]);
+    longer.says(0, &["1 error remains", "both campaigns tested the same program"]);
     solution
         .line(&format!("{TEST} --save-baseline known.json"))
         .says(0, &["known problems of this program: panic in Make"]);
@@ -80,7 +80,7 @@ fn old_problem_passes_and_a_new_one_fails() {
 fn revision_that_cannot_be_used_is_named() {
     let solution = Solution::new();
     gate(&solution, "--against main", 2, &["cannot open a Git repository"]);
-    gate(&solution, "--against main --reference --edition 2024", 2, &["needs the sources of a solution"]);
+    gate(&solution, "--against main --reference --edition 2024", 2, &["no solution found in this directory"]);
     let solution = committed(solution.with("raft/raft.go", "go rf.apply()", "go rf.missing()"));
     let solution = solution.with("raft/raft.go", "go rf.missing()", "go rf.apply()");
     gate(&solution, "--against mian", 2, &["--against mian: the repository has no such revision"]);

@@ -89,7 +89,7 @@ fn slow_machine_comes_after_the_verdict_and_finds_the_same() {
         let ended = solution.line(&format!("check {tests} -j {jobs} --no-cache --no-fail-fast"));
         assert_eq!(runs(&ended), expected);
         if jobs == 1 {
-            assert_order(&ended, &["4 of 4 course tests passed", "with an error on a slow machine a data race"]);
+            assert_order(&ended, &["4 of 4 course tests passed", "in a rerun with scheduling delays a data race"]);
         }
         solution.0.shell("rm -r raftlab-runs").says(0, &[]);
     }

@@ -57,7 +57,7 @@ fn shrinking_names_the_stall_that_matters() {
     assert_eq!(failed["checks_met"], true, "the normal machine gives the course's verdict");
     let seed = failed["seed"].as_str().expect("it has one");
     let trace = solution.run(&["replay", "concurrent-starts", "--seed", seed]);
-    trace.says(1, &["imitates a slow machine"]);
+    trace.says(1, &["a rerun with scheduling delays"]);
     assert!(trace.text().contains("stalls at raft/raft.go:"), "{}", trace.text());
     solution
         .run(&["shrink", "concurrent-starts", "--seed", seed, "--out", "small.toml", "--time-budget", "10m"])

@@ -20,7 +20,7 @@ fn profile_agrees_with_go_and_runs_stay_the_same() {
     covered.says(0, &[digest, "not reached: InstallSnapshot, ", "not reached: unused, ", "not reached in Run: "]);
     covered.says(0, &["not reached: last, ", "not reached: reset, ", "not reached: 心跳, "]);
 
-    assert!(solution.0.path("src/cover.out").is_symlink() || cfg!(windows), "the profile stays out of the hand-in");
+    assert!(solution.0.path("src/cover.out").is_symlink() || cfg!(windows), "the profile stays out of the submission");
 
     for arguments in [["test", "-coverprofile=go.out", "./branches"], ["tool", "cover", "-func=cover.out"]] {
         let output =

@@ -42,7 +42,7 @@ fn check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_after_the_ve
     solution.run(&["replay", "--out", "trace.log"]).says(1, &["problem 1 of 1"]);
 
     let without_rule = solution.run(&["check", CHECK[1], "-n", "2", "--rules", "all,-heartbeat-rate"]);
-    without_rule.says(0, &["Still open: too many heartbeats, in beat (not in these runs"]);
+    without_rule.says(0, &["Still open: too many heartbeats, in beat (not seen in these runs"]);
 
     // A campaign of other tests does not forget it.
     let solution = with_interval(solution, 50, 100);
@@ -89,7 +89,7 @@ fn problem_of_a_search_is_repeated_and_stays_open_until_it_is_confirmed() {
     }
     solution
         .run(&["check", TEST, "--confirm"])
-        .says(0, &["Fixed: the code panicked in Make", "only gone back to the earlier"]);
+        .says(0, &["Fixed: the code panicked in Make", "only reran the tests of earlier"]);
 }
 
 #[test]
@@ -139,15 +139,15 @@ fn wrong_step_is_only_judged_by_runs_whose_steps_are_compared() {
     solution.line(&format!("{test} --out plain")).says(0, &["no findings"]);
     solution.line(&format!("{test} --time-budget 1h")).says(0, &["no findings"]);
     solution.line(&format!("{test} --until-failure --out search")).says(0, &["wrong step"]);
-    solution.line("compare plain search").says(0, &["16 are identical", "wrong steps are not compared"]);
+    solution.line("compare plain search").says(0, &["16 are identical", "`wrong step` is not compared"]);
     solution.line(&format!("{test} --strict")).says(1, &["still there: wrong step"]);
     solution
         .line(test)
-        .says(0, &["still open: wrong step in AppendEntries (not in these runs, but the code is the same)"]);
+        .says(0, &["still open: wrong step in AppendEntries (not seen in these runs, but the code has not changed)"]);
 
     let solution = solution.with("raft/replication.go", wrong, right);
     solution.line(test).says(0, &["not checked: wrong step"]);
-    solution.line(&format!("{test} --strict --seed 2")).says(0, &["a fix also needs its reported run"]);
+    solution.line(&format!("{test} --strict --seed 2")).says(0, &["the run that showed it must pass, too"]);
     solution.line("check 3A/initial-election --confirm").says(0, &["Fixed: "]);
 
     let solution = with_rare_panic().with("raft/replication.go", right, wrong);

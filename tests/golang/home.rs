@@ -79,6 +79,6 @@ fn server_has_the_files_and_flags_of_go_test() {
     solution.run(&["merge", "first", "second", "third", "--out", "all"]).says(2, &["third", "raft/data/times.json"]);
 
     // The merged campaign knows the files, too.
-    solution.run(&["merge", "first", "second", "--out", "both"]).says(3, &["no folder contains"]);
+    solution.run(&["merge", "first", "second", "--out", "both"]).says(3, &["no directory contains"]);
     solution.run(&["merge", "both", "third", "--out", "all"]).says(2, &["raft/data/times.json"]);
 }

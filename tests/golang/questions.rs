@@ -75,7 +75,7 @@ fn wrong_question_names_the_nearest_choices() {
         ("--line replicaton.go:179", "the nearest are raft/replication.go"),
         ("--line replication.go:165", "try line 164 or 166"),
         ("--line replication.go:179 --eval args.Trem", "the nearest names are Term"),
-        ("--line replication.go:179 --if commit>", "is no expression in Go"),
+        ("--line replication.go:179 --if commit>", "is not a Go expression"),
         ("--code AppendEntries#99999", "its numbers go from 1 to"),
     ] {
         solution.line(&format!("{RUN} {question}")).says(2, &[advice]);

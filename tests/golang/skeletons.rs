@@ -133,8 +133,8 @@ fn wrong_settings_say_how_to_correct_them() {
         ("edition = 2024\nglue = 'go.mod'", "name a file beside this one"),
         ("glue = 'none.go'", "cannot read the glue"),
         ("glue = '../glue.go'", "name a file beside this one"),
-        ("folders.raft = 'raft1'", "MIT's folders are raft1"),
-        ("folders.tester1 = '../x'", "name a folder"),
+        ("folders.raft = 'raft1'", "MIT's directories are raft1"),
+        ("folders.tester1 = '../x'", "name a directory"),
         ("parts.3 = '4'", "would both be 4A"),
         ("part = 1", "unknown field `part`"),
     ] {

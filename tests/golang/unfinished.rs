@@ -91,7 +91,7 @@ fn storms_end_early_and_never_pass() {
     // raftlab has ended this run, so nobody knows how the test would end.
     let replay = ["replay", "initial-election", "--iteration", "1", "--only", "lead"];
     let ended = solution.run(&replay);
-    ended.says(1, &["raftlab has ended the run early"]);
+    ended.says(1, &["raftlab ended the run early"]);
     assert!(!ended.text().contains("if the run goes on"), "{}", ended.text());
     let stopped = solution.run(&[&replay[..], &["--stop-at-error"]].concat());
     stopped.says(1, &["if the run goes on, the test still has no verdict", "limit messages"]);

@@ -125,7 +125,7 @@ mod terminal {
             );
         Terminal::start(&solution, "watch 3C/persist1").shows(&[
             "Not checked: state that is not saved",
-            "its rule has judged none",
+            "its rule could check none",
             " passed",
         ]);
     }

@@ -60,7 +60,7 @@ fn missing_crate_is_reported_to_the_student() {
         "there is no total"
     );
     let told = results["output"].as_str().expect("it is text");
-    assert!(told.contains("there are no sources") && told.contains("the crate's folder"), "{told}");
+    assert!(told.contains("there are no sources") && told.contains("the crate's directory"), "{told}");
 }
 
 /// Gradescope runs it as root, and its grades are below a folder that only root can open.

@@ -55,7 +55,9 @@ fn harmful_and_reserved_names_are_replaced() {
 fn missing_submissions_are_reported() {
     let school = school(&[]);
     school.bench.write("notes.txt", "");
-    school.graded("notes.txt").says(4, &["notes.txt is not a folder, and is skipped", "name at least one folder"]);
+    school
+        .graded("notes.txt")
+        .says(4, &["notes.txt is not a directory, and is skipped", "name at least one directory"]);
 }
 
 #[test]
@@ -64,7 +66,7 @@ fn file_among_submissions_is_skipped() {
     school.bench.write("notes.txt", "");
     school
         .graded("alice notes.txt")
-        .says(3, &["warning: notes.txt is not a folder, and is skipped", "there are no sources: "]);
+        .says(3, &["warning: notes.txt is not a directory, and is skipped", "there are no sources: "]);
     let graded = school.class("raftlab-grades");
     assert_eq!(graded["submissions"].as_array().map(Vec::len), Some(1));
 }
@@ -123,7 +125,7 @@ fn submission_that_cannot_be_compiled_does_not_affect_others() {
     school.bench.write("folder/src/main.rs/x", "");
     school.bench.write("folder/src/raft/mod.rs", "");
     let ended = school.graded("alice long-name folder carol --test 2A/initial-election -n 1");
-    ended.says(3, &["alice cannot be graded: ", "carol  5 of 5", "long-name  5 of 5", "src/main.rs is a folder"]);
+    ended.says(3, &["alice cannot be graded: ", "carol  5 of 5", "long-name  5 of 5", "src/main.rs is a directory"]);
     let class = school.class("raftlab-grades");
     let states: Vec<&str> =
         class["submissions"].as_array().into_iter().flatten().filter_map(|one| one["state"].as_str()).collect();

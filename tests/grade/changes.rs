@@ -155,7 +155,7 @@ fn mailed_archive_replaces_a_grade_in_the_open() {
     let again = mailed("--student doejane --resume");
     again.says(0, &["doejane  1 of 15  adjusted by +1; is not built"]);
     assert!(built() == first && !again.stderr.contains("was "), "{}", again.stderr);
-    mailed("--time-budget 1ms").says(3, &["it gets the name of its folder, mail; --student NAME names its owner"]);
+    mailed("--time-budget 1ms").says(3, &["it gets the name of its directory, mail; --student NAME names its owner"]);
 }
 
 #[test]

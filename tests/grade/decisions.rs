@@ -33,7 +33,7 @@ fn late_work_and_the_repeated_class_undo_nothing() {
     grade("mail --student rick --resume --lab points.toml").says(0, &["heartbeat rate 20 %"]);
     grade("--student rick --adjust -10% --reason late").says(0, &["roerick: was 100, now 90", "earlier-grades/4"]);
     assert!(school.text("grades/roerick/earlier-grades/4/grade.md").contains("100 of 100"));
-    grade(&format!("class.zip {HOW} --resume")).says(3, &["roerick: this hand-in is skipped"]);
+    grade(&format!("class.zip {HOW} --resume")).says(3, &["roerick: this submission is skipped"]);
     assert_eq!(["doejane", "roerick", "moekim"].map(|name| score(&school, name)), ["100/100", "90/100", "80/100"]);
     assert!(!school.text("grades/doejane/feedback.html").contains("initial-election"));
     grade("class.zip --resume --restore --dry-run").says(0, &["would grade roerick: new runs replace the grade of 90"]);
@@ -175,10 +175,10 @@ fn skeleton_that_comes_later_brings_no_hand_in_back() {
     school.shell("for name in ann bob mail; do echo \"package raft // $name\" >$name.go; done").says(0, &[]);
     grade(&format!("ann.go bob.go {HOW}")).says(3, &[]);
     grade("mail.go --student ann").says(3, &[]);
-    grade("ann.go bob.go --skeleton course").says(3, &["ann: this hand-in is skipped"]);
-    grade("ann.go bob.go --dry-run").says(0, &["ann: this hand-in is skipped", "would grade bob: runs are missing"]);
+    grade("ann.go bob.go --skeleton course").says(3, &["ann: this submission is skipped"]);
+    grade("ann.go bob.go --dry-run").says(0, &["ann: this submission is skipped", "would grade bob: runs are missing"]);
     school.bench.write("course/src/raft/more.go", "package raft\n");
-    grade("ann.go bob.go --dry-run").says(0, &["ann: this hand-in is skipped", "would grade bob: new runs"]);
+    grade("ann.go bob.go --dry-run").says(0, &["ann: this submission is skipped", "would grade bob: new runs"]);
 }
 
 #[test]
@@ -187,7 +187,7 @@ fn skipped_hand_in_gets_its_true_reason_and_a_command_that_works() {
     let grade = |options: &str| school.graded(&format!("{options} --resume --time-budget 0s --out grades"));
     school.shell("mkdir ann && for name in old new; do echo \"package raft // $name\" >$name.go; done").says(0, &[]);
     grade(&format!("old.go --student ann {HOW}")).says(3, &[]);
-    grade("ann").says(3, &["ann: this hand-in is skipped, because raftlab cannot use its files"]);
+    grade("ann").says(3, &["ann: this submission is skipped, because raftlab cannot use its files"]);
     grade("new.go --student ann").says(3, &[]);
     let refused = grade("old.go --student ann --change-decisions");
     let keep = refused.stderr.lines().find(|line| line.ends_with("--keep-decisions")).expect("it is offered");

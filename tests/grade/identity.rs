@@ -87,7 +87,7 @@ fn name_of_two_students_needs_an_id() {
     let choices = ["fits several students", "Jane Doe (jane, 11)", "Jane Doe (doe, 12)"];
     assert_asks(&school, "mail.tgz --student Jane-Doe", &choices);
     assert_asks(&school, "--student Jane-Doe --set-score 1 --reason oral", &choices);
-    assert_asks(&school, "doejane.tgz", &["the new hand-in has no ID", "Several students have this name"]);
+    assert_asks(&school, "doejane.tgz", &["the new submission has no ID", "Several students have this name"]);
     assert_asks(&school, "two/doejane_12_901_lab.tgz --student doejane", &["is the upload of (12)"]);
 
     grade(&school, "two").says(3, &[]);
@@ -153,7 +153,7 @@ fn gradescopes_times_order_the_uploads_and_a_team_is_named() {
     export(&school, "new", &[("team", team, "26 10:00:00.5 -07:00"), ("cyd", &["Cyd"], "27 10:00:00 Z")]);
     export(&school, "old", &[("team", team, "26 12:00:00.000000000 Z")]);
     grade(&school, "new").says(3, &[]);
-    grade(&school, "old").says(3, &["team: this hand-in is skipped, because a later one has replaced it"]);
+    grade(&school, "old").says(3, &["team: this submission is skipped, because a later one has replaced it"]);
     school.graded("--student Ann --set-score 3 --reason oral --out grades").says(0, &["the whole team: Ann; Ben"]);
 }
 
@@ -168,7 +168,7 @@ fn earlier_upload_in_a_newer_export_is_a_question() {
     for download in ["alone", "two"] {
         assert_asks(&school, download, &["activate an earlier upload", "\n  submission_9\n", "--change-decisions"]);
     }
-    let skipped = "submission_9: this hand-in is skipped";
+    let skipped = "submission_9: this submission is skipped";
     grade(&school, "two --keep-decisions").says(3, &[skipped]);
     for download in ["two --change-decisions", "two"] {
         assert!(!grade(&school, download).stderr.contains(skipped));

@@ -96,7 +96,7 @@ fn grades_cannot_go_into_their_hand_ins() {
     let school = School::for_go();
     ["class/ann", "class/bob"].iter().for_each(|name| school.hand_in_go(name, None));
     let before = strangers::tree(&school.bench.path("class"));
-    school.graded("class --out class --test 3A --edition 2024").says(2, &["class/ann contains a hand-in"]);
+    school.graded("class --out class --test 3A --edition 2024").says(2, &["class/ann contains a submission"]);
     assert_eq!(strangers::tree(&school.bench.path("class")), before);
 }
 
@@ -107,7 +107,7 @@ fn manifests_tell_the_files_of_an_earlier_release() {
         let school = School::for_go();
         common::copy_all(&Path::new(ROOT).join("tests/stored/grades"), &school.bench.path("grades"));
         school.bench.write(name, "mine");
-        school.graded("--resume --out grades").says(2, &[name, "raftlab has not written this"]);
+        school.graded("--resume --out grades").says(2, &[name, "raftlab did not write this"]);
         assert_eq!(school.text(name), "mine");
     }
 }

@@ -68,6 +68,6 @@ fn hand_in_of_another_skeleton_is_not_blamed_for_the_teachers_settings() {
     school.shell("cp -r \"$RAFTLAB\"/labs/go2026/src/raft1/*.go staff/src/raft2 && mv class/ann/src/raft2 class/ann/src/raft1").says(0, &[]);
     school.bench.write("staff/src/raftlab.toml", "[skeleton]\nfolders = { raft1 = 'raft2' }\n");
     let ended = school.graded("class/ann --skeleton staff --test 3A/initial-election -n 1");
-    ended.says(3, &["it has no folder `raft2`, in which your skeleton keeps Raft"]);
+    ended.says(3, &["it has no directory `raft2`, in which your skeleton keeps Raft"]);
     assert!(!ended.stderr.contains("raftlab.toml"), "{}", ended.stderr);
 }

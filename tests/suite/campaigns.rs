@@ -287,7 +287,7 @@ mod slices {
         let bench = Bench::new();
         slices(&bench);
         let merged = merge(&bench, &["s1", "s3"], &[]);
-        merged.says(3, &["6 runs passed", "incomplete: 10 runs were planned", "no folder contains slice:2/3"]);
+        merged.says(3, &["6 runs passed", "incomplete: 10 runs were planned", "no directory contains slice:2/3"]);
         let lines = results(&bench, "s2");
         bench.write("s2/results.jsonl", &lines[..lines.find('\n').map_or(0, |end| end + 1)]);
         let merged = merge(&bench, &["s1", "s2", "s3"], &[]);
@@ -390,7 +390,7 @@ mod without_end {
             play_on(&bench, &more).says(0, &["ended by its time budget; 1000000 runs were planned"]);
         }
         merge(&bench, &["1", "2"], &[]).says(0, &["ended by its time budget; 2000000 runs were planned"]);
-        merge(&bench, &["1"], &[]).says(3, &["no folder contains slice:2/2"]);
+        merge(&bench, &["1"], &[]).says(3, &["no directory contains slice:2/2"]);
     }
 
     #[test]

@@ -433,7 +433,7 @@ mod traces {
         let bench = Bench::new();
         fs::create_dir(bench.path("out")).expect("the folder can be written");
         bench.write("out/initial-election", "in the way");
-        campaign(&bench).says(2, &["error: out/initial-election: raftlab has not written this"]);
+        campaign(&bench).says(2, &["error: out/initial-election: raftlab did not write this"]);
     }
 
     /// Limits files to 1,024 bytes. As on a full disk, a write then fails in the middle.

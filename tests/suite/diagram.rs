@@ -55,7 +55,7 @@ mod page {
     #[test]
     #[ignore = "needs a browser"]
     fn shows_logs_that_do_not_match() {
-        let evidence = "they begin at index 1 in the log of S0.3";
+        let evidence = "the entries of that term begin at index 1 in the log of S0.3";
         shows("restamps-log", "2C/persist1", "log matching", evidence);
     }
 
@@ -225,7 +225,7 @@ mod command {
         let bench = Bench::new();
         bench.run(&["view", TEST]).says(2, &["there is no file 2A/initial-election", "--seed"]);
         bench.run(&["view", "2A", "--seed", "1"]).says(2, &["is not one test"]);
-        bench.run(&["view", "."]).says(2, &[". is a folder"]);
+        bench.run(&["view", "."]).says(2, &[". is a directory"]);
         bench.write("notes.txt", "no trace\n");
         bench.run(&["view", "notes.txt"]).says(2, &["notes.txt is not a trace"]);
         bench.run(&["view", TEST, "--seed", "1", "--out", "missing/page.html"]).says(3, &["cannot write the page"]);

@@ -36,7 +36,7 @@ fn every_kind_of_topic_is_explained() {
     assert_says(&explain(&["failed to reach agreement"]), &["check: one\n"]);
     assert_says(&explain(&["nondeterministic"]), &["outcome: nondeterministic\n", "ctx.random"]);
     let mistake = explain(&["vote-not-persisted"]);
-    assert_says(&mistake, &["mistake: vote-not-persisted\n", "To read again. Figure 2", "Where to look. "]);
+    assert_says(&mistake, &["bug: vote-not-persisted\n", "What to read. Figure 2", "Where to look. "]);
 }
 
 #[test]

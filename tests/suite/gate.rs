@@ -313,7 +313,7 @@ mod files {
         against_base(&bench, &[]).says(2, &["there is no base.json", "--save-baseline base.json"]);
         bench.write("base.json", "{\"campaign\": 1}");
         against_base(&bench, &[]).says(2, &["base.json: this raftlab cannot read it as a baseline", "at line 1"]);
-        test(&bench, &["--save-baseline", "base.json/new.json"]).says(2, &["cannot create the folder base.json"]);
+        test(&bench, &["--save-baseline", "base.json/new.json"]).says(2, &["cannot create the directory base.json"]);
         bench.run(&["compare", "base.json", "."]).says(2, &["base.json: this raftlab cannot read it as a baseline"]);
         let bench = baseline_of(bench);
         change(&bench, "base.json", "\"digest\",", "\"hash\",");

@@ -97,7 +97,7 @@ fn fails(Wrong { service, test, rule, evidence }: Wrong) {
 #[test]
 fn write_answered_before_its_commit_is_caught() {
     let (service, test) = ("kv-answers-at-once", "3A/kv-restarts-partitions");
-    breaks_beside_own_value(Wrong { service, test, rule: "stale read", evidence: "a read that misses a write" });
+    breaks_beside_own_value(Wrong { service, test, rule: "stale read", evidence: "missed a completed write" });
     fails(Wrong { service, test, rule: "own value", evidence: "which nobody else writes" });
 }
 
@@ -113,7 +113,7 @@ fn duplicate_write_is_caught() {
 #[test]
 fn read_without_a_majority_is_caught() {
     let (service, test) = ("kv-reads-its-own-state", "3A/kv-one-partition");
-    breaks(Wrong { service, test, rule: "stale read", evidence: "a stale read, of key" });
+    breaks(Wrong { service, test, rule: "stale read", evidence: "returned a stale value" });
     fails(Wrong { service, test, rule: "no progress", evidence: "a Get ended in a minority" });
     let test = "3A/kv-unreliable";
     breaks_beside_own_value(Wrong { service, test, rule: "stale read", evidence: "without C3's Append(4, " });
@@ -136,7 +136,7 @@ fn snapshot_without_client_sessions_is_caught() {
 fn service_without_snapshots_is_caught() {
     let service = "kv-never-snapshots";
     for (test, server) in [("3B/kv-snapshot-size", &["S0"]), ("3B/kv-snapshot-recover", &["S0"])] {
-        let evidence = "8000 bytes is the maximum";
+        let evidence = "the limit is 8000 bytes";
         is_broken_by(server, Wrong { service, test, rule: "size limit", evidence });
         fails(Wrong { service, test, rule: "log trimmed", evidence: "8000 is the maximum" });
     }

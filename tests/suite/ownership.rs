@@ -90,7 +90,7 @@ fn option_only_replaces_a_file_of_raftlab() {
         let bench = failing();
         let file = if place == 3 { "file.zst" } else { "file" };
         bench.write(file, "# raftlab: my notes\n");
-        bench.shell(&format!("{command} {file}")).says(2, &["raftlab has not written this"]);
+        bench.shell(&format!("{command} {file}")).says(2, &["raftlab did not write this"]);
         assert_eq!(std::fs::read_to_string(bench.path(file)).expect("it is there"), "# raftlab: my notes\n");
         // Scripts name the empty file of `mktemp`.
         let twice = bench.shell(&format!(": >{file}; {command} {file}; test -s {file} || exit 9; {command} {file}"));

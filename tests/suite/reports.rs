@@ -211,7 +211,7 @@ re-election: at worst 10 ms, limit 5000 ms
 |---|--:|--:|--:|--:|--:|--:|--:|
 | 2A/initial-election | 0/2 | 2 | 2 | 100.0 % | 0 | 0 | -/-/- |
 
-Figures are means per run; re-election is how long there was no serving leader.
+Metrics are means per run; re-election is how long there was no serving leader.
 
 ### What to fix first
 

@@ -213,7 +213,7 @@ broken! {
         test: "3B/kv-snapshot-size",
         outcome: "violated",
         servers: &["S0"],
-        evidence: "not given Raft a snapshot of them",
+        evidence: "still had not taken a snapshot",
     },
 
     different_configurations_are_reported: Expected {
@@ -314,7 +314,7 @@ broken! {
         test: "2C/persist1",
         outcome: "violated",
         servers: &["S0"],
-        evidence: "they begin at index 1 in the log of S0.3",
+        evidence: "the entries of that term begin at index 1 in the log of S0.3",
     },
 
     appended_entry_of_an_old_term_is_reported: Expected {

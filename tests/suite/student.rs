@@ -188,9 +188,9 @@ mod bad_input {
     fn existing_files_are_not_overwritten() {
         let bench = Bench::new();
         bench.write("notes.txt", "mine");
-        bench.run(&["new", "."]).says(2, &[". is not empty", "name a new folder"]);
-        bench.run(&["new", "notes.txt"]).says(2, &["notes.txt is not a folder"]);
-        bench.run(&["new", "notes.txt/my-raft"]).says(2, &["notes.txt/my-raft is not a folder"]);
+        bench.run(&["new", "."]).says(2, &[". is not empty", "name a new directory"]);
+        bench.run(&["new", "notes.txt"]).says(2, &["notes.txt is not a directory"]);
+        bench.run(&["new", "notes.txt/my-raft"]).says(2, &["notes.txt/my-raft is not a directory"]);
         assert_eq!(fs::read_to_string(bench.path("notes.txt")).expect("it is still there"), "mine");
     }
 
@@ -213,7 +213,7 @@ mod bad_input {
         bench.run(&["new", "some where/My Raft"]).says(0, &["crate `my-raft`", "cd 'some where/My Raft'", "test 2A"]);
         bench
             .run(&["new", "筏"])
-            .says(2, &["a crate cannot have the name of the folder 筏", "use only letters from a to z"]);
+            .says(2, &["a crate cannot have the name of the directory 筏", "use only letters from a to z"]);
         assert!(!bench.path("筏").exists());
         bench.run(&["new"]).says(2, &["<DIR>"]);
     }

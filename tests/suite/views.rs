@@ -270,7 +270,7 @@ mod usage {
     fn unreadable_trace_is_reported() {
         let (bench, _, _) = played();
         bench.run(&["show", "nowhere"]).says(2, &["cannot read nowhere"]);
-        bench.run(&["show", "out"]).says(2, &["out is a folder", "raftlab grep"]);
+        bench.run(&["show", "out"]).says(2, &["out is a directory", "raftlab grep"]);
         bench.write("broken.log.zst", "this is no zstd");
         bench.run(&["show", "broken.log.zst"]).says(3, &["cannot read broken.log.zst"]);
     }

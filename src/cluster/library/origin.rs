@@ -13,7 +13,7 @@ pub fn origin(package: &str, manifest: &str, lock: &str) -> String {
         (None, _) => package.to_owned(),
         (Some(version), Some(source)) if source.starts_with("git+") => format!("{package} {version} from {source}"),
         (Some(version), Some(_)) => format!("{package} {version}"),
-        (Some(version), None) => format!("{package} {version} from {}", folder().unwrap_or("a local folder")),
+        (Some(version), None) => format!("{package} {version} from {}", folder().unwrap_or("a local directory")),
     }
 }
 

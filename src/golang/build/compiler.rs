@@ -41,7 +41,7 @@ fn install(built: &Path, program: &Path) -> std::io::Result<()> {
 pub(super) fn compiler<T>(go: &Toolchain, announce: impl FnOnce() -> T) -> Result<PathBuf, Trouble> {
     if !go.cache.is_absolute() {
         return Err(Trouble::GoFailed(
-            "Go has no build cache; set GOCACHE to the absolute path of a folder".to_owned(),
+            "Go has no build cache; set GOCACHE to the absolute path of a directory".to_owned(),
         ));
     }
     let program = path(go);
@@ -55,7 +55,7 @@ pub(super) fn compiler<T>(go: &Toolchain, announce: impl FnOnce() -> T) -> Resul
         let unwritable = |error| {
             let cache = go.cache.display();
             Trouble::GoFailed(format!(
-                "cannot write to Go's cache {cache}: {error}; set GOCACHE to a folder that you can write to"
+                "cannot write to Go's cache {cache}: {error}; set GOCACHE to a directory that you can write to"
             ))
         };
         let _lock = lock(folder).map_err(unwritable)?;

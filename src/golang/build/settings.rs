@@ -189,7 +189,7 @@ impl Settings {
             let is_word =
                 |word: &str| !word.is_empty() && word.chars().all(|letter| letter.is_alphanumeric() || letter == '_');
             if !field.split_once('.').is_some_and(|(of, field)| is_word(of) && is_word(field)) {
-                return Err(format!("{field:?} is no field: write the struct's name, a point and the field's name"));
+                return Err(format!("{field:?} is not a field: write the struct's name, a dot and the field's name"));
             }
             if !PAPER.contains(&name.as_str()) {
                 return Err(format!("the paper has no {name:?}; it has {}", PAPER.join(", ")));
@@ -222,7 +222,7 @@ mod tests {
     #[test]
     fn settings_map_fields_to_raft_names() {
         assert_eq!(check("[names]\n\"Raft.höchster\" = \"commitIndex\""), Ok(()));
-        assert!(check("[names]\ncommit = \"commitIndex\"").is_err_and(|error| error.contains("is no field")));
+        assert!(check("[names]\ncommit = \"commitIndex\"").is_err_and(|error| error.contains("is not a field")));
         assert!(check("[names]\n\"Raft.a\\\"b\" = \"log\"").is_err(), "it becomes part of a program");
         assert!(check("[names]\n\"Raft.a\" = \"commit\"").is_err_and(|error| error.contains("commitIndex")));
         assert!(check("[nanes]").is_err());

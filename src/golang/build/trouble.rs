@@ -23,7 +23,7 @@ pub enum Trouble {
     #[error("the solution does not compile:\n{0}")]
     Compile(String),
     /// The compiled files cannot be written or read.
-    #[error("cannot write to {0}, where raftlab keeps what it compiles: {1}; RAFTLAB_CACHE can name another folder")]
+    #[error("cannot write to {0}, where raftlab keeps what it compiles: {1}; RAFTLAB_CACHE can name another directory")]
     Cache(PathBuf, std::io::Error),
     /// `raftlab.toml` is invalid.
     #[error(transparent)]

@@ -126,12 +126,15 @@ impl Skeleton {
         }
         for (usual, own) in &self.folders {
             if !FOLDERS.contains(&usual.as_str()) {
-                return Err(format!("`[skeleton.folders]` has {usual:?}; MIT's folders are {}", FOLDERS.join(", ")));
+                return Err(format!(
+                    "`[skeleton.folders]` has {usual:?}; MIT's directories are {}",
+                    FOLDERS.join(", ")
+                ));
             }
             // A hand-in can lack the folders of the tester and of later labs.
             let is_missing = usual == RAFT && !root.join(own).is_dir();
             if is_missing || !pattern!(r"^\w[\w-]*$").is_match(own) {
-                return Err(format!("`{usual}` is {own:?} in `[skeleton.folders]`; name a folder beside `labrpc`"));
+                return Err(format!("`{usual}` is {own:?} in `[skeleton.folders]`; name a directory beside `labrpc`"));
             }
         }
         Ok(())

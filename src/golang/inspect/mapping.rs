@@ -50,10 +50,9 @@ impl fmt::Display for Unknown {
             Unknown::NotWritten(missing) => write!(f, "not seen: in a short run, {missing}"),
             Unknown::Unfinished(end) => write!(f, "in a run with few faults, {end}"),
             Unknown::NoField => f.write_str("no field follows it"),
-            Unknown::Contradicted(field) => write!(
-                f,
-                "`{field}` does not get the values that the paper gives it, which can be a mistake in your code"
-            ),
+            Unknown::Contradicted(field) => {
+                write!(f, "`{field}` does not get the values that the paper gives it, which can be a bug in your code")
+            }
             Unknown::Ambiguous(fields) => {
                 write!(f, "it could be `{}`; raftlab.toml can name the field", fields.join("` or `"))
             }

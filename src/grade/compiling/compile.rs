@@ -60,7 +60,7 @@ pub(in crate::grade) fn check_toolchain(parent: &Path, library: &Library, terms:
         Compiled::Done => Ok(()),
         Compiled::Error(log) | Compiled::Stopped(log) => Err(io::Error::other(format!(
             "the Rust toolchain of the grading machine cannot even build an empty Raft, so no Rust submission can be \
-             graded. Repair {}, or delete the folder of --cache so that the libraries are compiled again:\n{}",
+             graded. Repair {}, or delete the directory of --cache so that the libraries are compiled again:\n{}",
             library.compiler.display(),
             log.trim_end()
         ))),

@@ -220,7 +220,7 @@ impl Gather {
 
     fn folder(&mut self, folder: &Path, prefix: &Path, depth: usize) -> Result<(), Refusal> {
         if depth > DEPTH_MAX {
-            return Err(format!("src has more than {DEPTH_MAX} levels of folders"));
+            return Err(format!("src has more than {DEPTH_MAX} levels of directories"));
         }
         for name in names(folder).map_err(|error| format!("src cannot be read: {error}"))? {
             if RESULTS.iter().any(|results| name == *results) {

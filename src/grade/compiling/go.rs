@@ -139,8 +139,8 @@ impl GoSources {
             && !files.keys().any(|path| path.starts_with(raft) || path.starts_with(Path::new("src").join(raft)))
         {
             return Err(Failure::Obstacle(format!(
-                "it has no folder `{raft}`, in which your skeleton keeps Raft, so it may be based on the skeleton of another \
-                 year. Ask for another hand-in, or grade this one into another --out without --skeleton"
+                "it has no directory `{raft}`, in which your skeleton keeps Raft, so it may be based on the skeleton of another \
+                 year. Ask for another submission, or grade this one into another --out without --skeleton"
             )));
         }
         let mut added = completeness.added.clone();

@@ -41,7 +41,7 @@ impl RustSources {
         let main = PathBuf::from("main.rs");
         if !files.contains_key(&main) {
             if files.keys().any(|path| path.starts_with(&main)) {
-                return Err("src/main.rs is a folder, and has to be a file".to_owned());
+                return Err("src/main.rs is a directory, and has to be a file".to_owned());
             }
             let text = main_of_modules(|module| files.contains_key(&Path::new(module).join("mod.rs")));
             files.insert(main, text.into_bytes());
@@ -156,7 +156,7 @@ impl SourceFolder {
     fn find(folder: &Path) -> Result<SourceFolder, Refusal> {
         let found = SourceFolder::at(folder).or_else(|| SourceFolder::at(&only_folder(folder)?));
         found.ok_or_else(|| {
-            "there are no sources: src/main.rs, main.rs and raft/mod.rs are all missing; hand in the crate's folder, \
+            "there are no sources: src/main.rs, main.rs and raft/mod.rs are all missing; hand in the crate's directory, \
              or the contents of its src"
                 .to_owned()
         })
@@ -307,8 +307,8 @@ mod tests {
 
     #[test]
     fn paths_that_cannot_be_written_are_refused() {
-        let refusal = read(&[("src/raft/mod.rs", ""), ("src/main.rs/x", "")]).expect_err("main.rs is a folder");
-        assert!(refusal.contains("src/main.rs is a folder"), "{refusal}");
+        let refusal = read(&[("src/raft/mod.rs", ""), ("src/main.rs/x", "")]).expect_err("main.rs is a directory");
+        assert!(refusal.contains("src/main.rs is a directory"), "{refusal}");
         let long = format!("src/{}x.rs", format!("{}/", "d".repeat(200)).repeat(6));
         let refusal = read(&[("src/main.rs", ""), (&long, "")]).expect_err("a path is too long");
         assert!(refusal.contains("more than 1024 bytes"), "{refusal}");

@@ -114,9 +114,8 @@ impl Unpacker {
         let read = |folder: &Path| {
             let whole = folder.canonicalize().map_err(|error| error.to_string())?;
             let [base] = &folders(&whole, is_base)[..] else {
-                return Err(
-                    "this is not a folder with one package `raft` or `raft1`; name the course's repository".to_owned()
-                );
+                return Err("this is not a directory with one package `raft` or `raft1`; name the course's repository"
+                    .to_owned());
             };
             gather(&root_of(base), Path::new(""), Wanted::Go).map(|gathered| gathered.files)
         };
@@ -208,7 +207,7 @@ impl Search<'_> {
 
     /// `nesting` is the number of archives around the folder.
     fn folder(&mut self, top: &Path, nesting: usize) -> Result<Option<Found>, Problem> {
-        fs::read_dir(top).map_err(|error| problem("its folder cannot be read", error))?;
+        fs::read_dir(top).map_err(|error| problem("its directory cannot be read", error))?;
         let is_started = |base: &PathBuf| raft_in(&root_of(base)).is_some_and(|raft| raft.is_started);
         let mut bases = folders(top, is_base);
         if bases.len() > 1 && bases.iter().any(is_started) {
@@ -251,7 +250,8 @@ impl Search<'_> {
             let left_out = unpacked.map_err(|error| problem(&format!("{name} cannot be unpacked"), error))?;
             if left_out > 0 {
                 self.completeness.has_lost_files = true;
-                self.remarks.push(format!("{name} has links, or paths outside of its folder; {left_out} were ignored"));
+                self.remarks
+                    .push(format!("{name} has links, or paths outside of its directory; {left_out} were ignored"));
             }
             if let Some(found) = self.folder(&folder, nesting + 1)? {
                 let others: Vec<String> = archives[place + 1..].iter().map(|path| file_name(path)).collect();

@@ -94,7 +94,7 @@ pub(crate) fn uploads(
         } else if let Some(upload) = upload(&path) {
             uploads.push(upload);
         } else {
-            warn(format!("{} is not a folder, and is skipped", file_name(&path)));
+            warn(format!("{} is not a directory, and is skipped", file_name(&path)));
         }
     }
     for upload in &mut uploads {
@@ -183,7 +183,7 @@ fn name_uniquely(uploads: &mut [Upload], is_class: bool) -> Result<(), IntakeErr
         upload.name = folder_name(if uses[&key(&upload.name)] > 1 { &upload.longer_name } else { &upload.name });
         while !taken.insert(upload.name.to_lowercase()) {
             if !is_class && matches!(upload.files, Files::Folder(_)) {
-                let text = "two submissions have this name, and each needs its own folder of grades; rename one";
+                let text = "two submissions have this name, and each needs its own directory of grades; rename one";
                 return Err(IntakeError::Input(format!("{}: {text}", upload.name)));
             }
             upload.name.push('_');

@@ -71,7 +71,7 @@ impl GateChanges<'_> {
         let headline = match class(first) {
             (true, _) => format!("The gate fails for {}:", count(reasons.len() as u64, "test")),
             (false, true) => format!("The gate fails, because a problem is new or more frequent since {old}:"),
-            (false, false) => format!("The gate fails, because a figure is worse than with {old}:"),
+            (false, false) => format!("The gate fails, because a metric is worse than with {old}:"),
         };
         let mut rows = vec![headline.red().bold().to_string()];
         rows.extend(reasons.iter().take(REASONS).map(|(test, row)| format!("  {}", self.reason(*test, row))));

@@ -179,7 +179,7 @@ fn meaning(problem: &Problem<'_>, summary: &Summary) -> Lines {
     effect += match problem.harm() {
         Harm::SeenByClient => ". A client saw this",
         Harm::LosesData => ". This can lose data",
-        Harm::AgainstHandout => ". The handout forbids this",
+        Harm::AgainstHandout => ". The lab handout forbids this",
         _ => "",
     };
     lines.add(&(effect + "."));

@@ -229,9 +229,9 @@ impl Answer<'_> {
         if self.has_passed() && !verdict.has_error() {
             let fewest = summary.tests.iter().map(|test| test.played).min().unwrap_or_default();
             let runs = count(fewest, "run");
-            rows.push(
-                self.wrapped(&format!("No errors. Each test has had at least {runs}, so a rare failure may remain.")),
-            );
+            rows.push(self.wrapped(&format!(
+                "No errors found. Each test had at least {runs}, which cannot rule out a rare bug."
+            )));
         } else if problems.is_empty() && summary.played() > 0 {
             rows.push("These runs had no errors.".to_owned());
         }

@@ -42,7 +42,7 @@ pub(crate) fn markdown(account: &Account<'_>) -> String {
         let _ = writeln!(page, "{}\n", escaped(&clipped(&remark, TABLE_MAX / 16)));
     }
     page.push_str(&tests(account));
-    let _ = writeln!(page, "\nFigures are means per run; re-election is how long there was no serving leader.");
+    let _ = writeln!(page, "\nMetrics are means per run; re-election is how long there was no serving leader.");
     if let Some(rates) = rates(summary) {
         let _ = writeln!(page, "\n{}", escaped(&rates));
     }

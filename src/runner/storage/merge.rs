@@ -171,5 +171,5 @@ fn absent(campaigns: &[StoredCampaign]) -> Vec<String> {
         return Vec::new();
     }
     let all = (1..=of).filter_map(|number| Slice::new(number, of));
-    all.filter(|slice| !slices.contains(slice)).map(|slice| format!("no folder contains {slice}")).collect()
+    all.filter(|slice| !slices.contains(slice)).map(|slice| format!("no directory contains {slice}")).collect()
 }

@@ -75,7 +75,7 @@ pub enum StoreError {
     /// The folder contains a campaign of a later version of raftlab.
     #[error(
         "{} contains a campaign of another version of raftlab ({raftlab}, format {format}; this one reads up to format {}): \
-         use that version, or run the campaign again in another folder",
+         use that version, or run the campaign again in another directory",
         .folder.display(),
         Manifest::FORMAT
     )]
@@ -220,8 +220,8 @@ impl Store {
         let folder = &stored.folder;
         if !manifest.is_of_same_release(&stored.manifest) {
             let reason = format!(
-                "raftlab {} began it, and {} can play other runs with the same seeds, so it cannot continue it. Use that \
-                 version, or another --out. `report`, `compare` and `grep` still open this folder",
+                "raftlab {} began it, and {} can produce different runs from the same seeds, so it cannot continue it. Use that \
+                 version, or another --out. `report`, `compare` and `grep` still open this directory",
                 stored.manifest.raftlab, manifest.raftlab
             );
             return Err(StoreError::Another { folder: folder.to_owned(), differences: vec![reason] });

@@ -101,7 +101,7 @@ impl<'a> Gradebook<'a> {
         self.rows.first()?;
         let number = |state| self.rows.iter().filter(|row| mark::state_of(row.grade) == state).count();
         let mut states = ["graded", "partial", "not built"].map(|state| format!("{} {state}", number(state))).to_vec();
-        let rare = [(number("not graded"), "not graded"), (self.absent.len(), "without a hand-in")];
+        let rare = [(number("not graded"), "not graded"), (self.absent.len(), "without a submission")];
         states.extend(rare.iter().filter(|(number, _)| *number > 0).map(|(number, state)| format!("{number} {state}")));
         let scores = self.rows.iter().filter_map(|row| mark::score_of(row.grade));
         let Some(Spread { least, most, mean, median }) = Spread::of(scores.collect()) else {

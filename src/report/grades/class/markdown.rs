@@ -44,7 +44,7 @@ impl Gradebook<'_> {
             |grade: &&Grade| (!grade.adjustments.is_empty()).then(|| format!("{}: {}", grade.name, grade.adjustments));
         page.push_str(&list("Adjustments", grades.iter().filter_map(adjustment)));
         page.push_str(&list("Not graded", grades.iter().filter_map(reason)));
-        page.push_str(&list("Without a hand-in", self.absent.iter().map(|student| student.label().to_owned())));
+        page.push_str(&list("Without a submission", self.absent.iter().map(|student| student.label().to_owned())));
         let tests = tests_of(grades);
         if !tests.is_empty() {
             let rows = tests.iter().map(test).collect();
