@@ -83,7 +83,7 @@ fn every_duty_has_a_story() {
         super::services::tests::DUTIES,
         super::services::contracts::tests::DUTIES,
         &[Duty::IgnoreStaleReply, Duty::IgnoreOldSnapshot],
-        // These need real goroutines, so the cases in `tests/cases/origin` have them.
+        // These need real goroutines, so the cases in `tests/cases/locations` have them.
         &[Duty::WaitBeforeApply, Duty::LimitSenders],
     ]
     .concat();
