@@ -35,7 +35,7 @@ jobs:
         with:
           name: ${{ matrix.stage }}
           path: |
-            tests/pinned.toml
+            tests/fixtures/pinned.toml
             raftlab-runs
             target/fuzz/*-crash-*
             target/fuzz/*-oom-*

@@ -4,10 +4,10 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 source ci/checks/tools.sh
 
-# Runs a command on the files whose paths match a pattern, if there are any. The samples in tests/stored must stay as
+# Runs a command on the files whose paths match a pattern, if there are any. The samples in tests/fixtures/stored must stay as
 # earlier releases wrote them.
 lint() {
-    files=$(find .ci benches ci labs src tests -type f -not -path 'tests/stored/*' |
+    files=$(find .ci benches ci labs src tests -type f -not -path 'tests/fixtures/stored/*' |
         grep -E "$1" | grep -vxFf ci/checks/unlinted.txt) || return 0
     if has "$2"; then xargs "${@:2}" <<<"$files"; else skip "$2 is not installed"; fi
 }

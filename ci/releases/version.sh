@@ -23,7 +23,7 @@ keeps_runs() {
     [ -z "$(LC_ALL=C comm -23 <(echo "$earlier") <(echo "$later"))" ]
 }
 
-rust_baseline_of() { echo "tests/stored/releases/$1/all-tests.json.zst"; }
+rust_baseline_of() { echo "tests/fixtures/stored/releases/$1/all-tests.json.zst"; }
 
 check_record() {
     local newest piece sum
@@ -57,7 +57,7 @@ require_warning() {
 }
 
 check_new_version() {
-    local major minor patch go digest baselines=tests/stored/go-baselines
+    local major minor patch go digest baselines=tests/fixtures/stored/go-baselines
     IFS=. read -r major minor patch <<<"$released"
     case $version in
         "$major.$minor.$((patch + 1))" | "$major.$((minor + 1)).0" | "$((major + 1)).0.0") ;;
@@ -79,7 +79,7 @@ check_new_version() {
 # Prints the earlier releases whose seeds give today's runs in Rust.
 releases_with_same_runs() {
     local folder earlier
-    for folder in tests/stored/releases/*; do
+    for folder in tests/fixtures/stored/releases/*; do
         earlier=${folder##*/}
         keeps_runs "$(rust_baseline_of "$earlier")" ci/baseline.json || continue
         [ "$earlier" = "$version" ] || echo "$earlier"

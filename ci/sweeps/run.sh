@@ -13,7 +13,7 @@
 #   ci/sweeps/run.sh seeds         every test 2000 times, with the reference and new seeds
 #   ci/sweeps/run.sh 2C -n 20000   the same with any other arguments of `raftlab test`
 #
-# A run of the reference that fails shows a bug in it or in raftlab, so the script adds its seed to tests/pinned.toml. `cargo test`
+# A run of the reference that fails shows a bug in it or in raftlab, so the script adds its seed to tests/fixtures/pinned.toml. `cargo test`
 # then plays it, too.
 #
 # Needs jq. RAFTLAB is the program; by default, the script builds it. PINNED is the file for seeds. OUT is the
@@ -78,7 +78,7 @@ case "$*" in
     seeds) set -- all -n 2000 ;;
 esac
 
-pinned=${PINNED:-tests/pinned.toml}
+pinned=${PINNED:-tests/fixtures/pinned.toml}
 out=${OUT:-raftlab-runs/seeds-$(date +%Y%m%d-%H%M%S)}
 
 # Maximum number of new seeds. If there are more failures, most have the same cause.

@@ -50,7 +50,7 @@ impl Behaviour {
 }
 
 fn manifest(tests: usize, iterations: u64) -> Manifest {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stored/go-baselines/0.1.6.json.zst");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/stored/go-baselines/0.1.6.json.zst");
     let mut manifest = Detailed::read(path.as_ref()).expect("it is a baseline").baseline.manifest;
     manifest.tests.retain(|test| test.info.part.starts_with('3'));
     manifest.tests.truncate(tests);

@@ -1,4 +1,4 @@
-//! Compares the report of a case with the one in `tests/snapshots`.
+//! Compares the report of a case with the one in `tests/fixtures/snapshots`.
 
 use std::path::Path;
 
@@ -35,7 +35,7 @@ pub(crate) fn check(name: &str, report: &str, folder: &Path) -> Result<(), Strin
     for (pattern, replacement) in VARIABLE {
         report = Regex::new(pattern).expect("it is a pattern").replace_all(&report, replacement).into_owned();
     }
-    let file = Path::new(ROOT).join(format!("tests/snapshots/{name}.txt"));
+    let file = Path::new(ROOT).join(format!("tests/fixtures/snapshots/{name}.txt"));
     if std::env::var_os(UPDATE).is_some() {
         std::fs::create_dir_all(file.parent().expect("it is in a folder")).map_err(|error| error.to_string())?;
         return std::fs::write(&file, report).map_err(|error| error.to_string());

@@ -48,7 +48,7 @@ pub(crate) fn expect(expected: Expected) -> Value {
 
 /// Returns the file and line that an impostor marks with the comment `place: <what>`. The path starts with `folder`.
 pub(crate) fn place(folder: &str, what: &str) -> String {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/impostors");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/impostors");
     for entry in std::fs::read_dir(root).expect("there are impostors").flatten() {
         let text = std::fs::read_to_string(entry.path()).expect("it is a source");
         // The comment is at the end of the line, or on its own line above the code.
@@ -65,7 +65,7 @@ pub(crate) fn place(folder: &str, what: &str) -> String {
 /// Asserts that a failure is reported at the line that an impostor marks with `place: <what>`.
 #[track_caller]
 pub(crate) fn stands_at(failure: &Value, what: &str) {
-    let place = place("tests/impostors", what);
+    let place = place("tests/fixtures/impostors", what);
     assert!(failure["place"].as_str().is_some_and(|told| told.starts_with(&place)), "{place} {failure}");
     assert!(failure["evidence"].to_string().contains(&place), "{place} {failure}");
 }

@@ -90,7 +90,7 @@ impl Bench {
         Bench::of(example("variants"), Some(("VARIANT", name)))
     }
 
-    /// Creates a bench for the Raft in `tests/ticker`, which is an example, too.
+    /// Creates a bench for the Raft in `tests/fixtures/ticker`, which is an example, too.
     pub(crate) fn ticker() -> Bench {
         Bench::of(example("ticker"), None)
     }
@@ -122,7 +122,7 @@ impl Bench {
     pub(crate) fn holds_impostors(&self) {
         self.write("Cargo.toml", "[package]\nname = \"impostors\"\n");
         std::fs::create_dir(self.path("src")).expect("the folder is new");
-        let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/impostors");
+        let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/impostors");
         for entry in std::fs::read_dir(sources).expect("there are impostors").flatten() {
             std::fs::copy(entry.path(), self.path("src").join(entry.file_name())).expect("it can be copied");
         }

@@ -155,7 +155,7 @@ fn run(bench: &Bench, arguments: &[&str]) -> Ended {
 /// Returns the baseline with the runs that seeds must give. A new version keeps that of the last release, until it has its own.
 /// `ci/releases/version.sh` checks that the changelog names the recorded release, and that nobody has replaced its baseline.
 fn pinned_baseline() -> PathBuf {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored/go-baselines");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/stored/go-baselines");
     let own = folder.join(concat!(env!("CARGO_PKG_VERSION"), ".json.zst"));
     if own.exists() {
         return own;

@@ -26,7 +26,11 @@ fn search_goes_past_fast_heartbeats_to_rare_mistakes() {
 #[test]
 fn chained_faults_find_a_wrong_answer_and_a_lost_shard() {
     let cases = [
-        (include_str!("../cases/services/read-takes-an-older-read-of-its-clerk.patch"), "kv-chained", "linearizability"),
+        (
+            include_str!("../cases/services/read-takes-an-older-read-of-its-clerk.patch"),
+            "kv-chained",
+            "linearizability",
+        ),
         (
             include_str!("../cases/services/departure-forgotten-at-next-configuration.patch"),
             "shards-chained",

@@ -10,7 +10,7 @@ use crate::common;
 use crate::rules::{LAB, UNLUCKY};
 use crate::school::{ROOT, School};
 
-const SCHEMA: &str = include_str!("../schemas/gradescope.json");
+const SCHEMA: &str = include_str!("../fixtures/schemas/gradescope.json");
 
 /// Creates the folders of Gradescope. The libraries are already compiled.
 fn autograder(school: School) -> School {

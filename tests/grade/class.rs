@@ -1,5 +1,5 @@
 //! A class with honest and hostile submissions. All of them are graded. Hostile submissions get the grades in the
-//! table of `tests/hostile/README.md`. Honest submissions get the same grades as without the others.
+//! table of `tests/fixtures/hostile/README.md`. Honest submissions get the same grades as without the others.
 
 use std::fs::{self, File};
 use std::os::unix::ffi::OsStrExt as _;
@@ -48,7 +48,7 @@ fn class() -> Class {
     Class { school: School { bench }, ended, rows }
 }
 
-/// Hands in a hostile submission, as `tests/hostile/README.md` describes.
+/// Hands in a hostile submission, as `tests/fixtures/hostile/README.md` describes.
 fn hand_in(school: &School, name: &str) {
     let text = |file: String| fs::read_to_string(hostile(&file)).ok();
     if let Some(module) = text(format!("{name}.rs")) {
@@ -61,7 +61,7 @@ fn hand_in(school: &School, name: &str) {
     }
 }
 
-/// Adds files that `tests/hostile` does not contain: symbolic links, a named pipe, and files with unusual names.
+/// Adds files that `tests/fixtures/hostile` does not contain: symbolic links, a named pipe, and files with unusual names.
 fn hand_in_odd_files(folder: &Path) {
     let source = |name: &str| folder.join("src").join(name);
     symlink("../../neighbour/src/main.rs", source("linked.rs")).expect("it can be linked");

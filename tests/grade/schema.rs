@@ -1,4 +1,4 @@
-//! Checks documents against the schemas in `tests/schemas`. Python's validator needs no time to compile.
+//! Checks documents against the schemas in `tests/fixtures/schemas`. Python's validator needs no time to compile.
 
 use assert_cmd::Command;
 use serde_json::{Value, json};
@@ -8,7 +8,7 @@ fn errors(schema: &str, documents: &[Value]) -> Option<Vec<Vec<String>>> {
     let python = |code: &str| {
         Command::new("python3").args(["-c", code]).write_stdin(format!("[{schema}, {}]", json!(documents))).ok()
     };
-    match python(include_str!("../schemas/validate.py")) {
+    match python(include_str!("../fixtures/schemas/validate.py")) {
         Ok(output) => Some(serde_json::from_slice(&output.stdout).expect("it prints JSON")),
         Err(error) => {
             assert!(python("import jsonschema").is_err(), "{error}");

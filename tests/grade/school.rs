@@ -206,9 +206,9 @@ fn prepare() -> (Bench, ()) {
     (bench, ())
 }
 
-/// Returns the path of a file in `tests/hostile`.
+/// Returns the path of a file in `tests/fixtures/hostile`.
 pub(crate) fn hostile(name: &str) -> PathBuf {
-    Path::new(ROOT).join("tests/hostile").join(name)
+    Path::new(ROOT).join("tests/fixtures/hostile").join(name)
 }
 
 /// Asserts that two sets of files are equal. If not, shows the first file that differs.

@@ -1,4 +1,4 @@
-//! The expected grades of hostile submissions, from the table in `tests/hostile/README.md`.
+//! The expected grades of hostile submissions, from the table in `tests/fixtures/hostile/README.md`.
 
 use std::fs;
 

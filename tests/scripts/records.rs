@@ -26,7 +26,8 @@ const SOURCE: &str = "src/grade/scores/resume.rs";
 // Commands that change runs.
 const OTHER_RUNS_IN_RUST: &str = "sed -i s/r1/r2/ ci/baseline.json";
 const OTHER_DIGEST_IN_GO: &str = "sed -i s/g1/g2/ ci/checks/digests.txt";
-const OTHER_RUNS_IN_GO: &str = "sed s/r1/r2/ labs/go/baseline.json | zstd >tests/stored/go-baselines/1.0.1.json.zst";
+const OTHER_RUNS_IN_GO: &str =
+    "sed s/r1/r2/ labs/go/baseline.json | zstd >tests/fixtures/stored/go-baselines/1.0.1.json.zst";
 
 struct Repository(Bench);
 
@@ -39,7 +40,7 @@ impl Repository {
         let bench = Bench::new();
         let ci = Path::new(env!("CARGO_MANIFEST_DIR")).join("ci");
         bench
-            .shell("mkdir -p bin ci/checks ci/releases .ci labs/go src/grade/scores tests/stored/go-baselines")
+            .shell("mkdir -p bin ci/checks ci/releases .ci labs/go src/grade/scores tests/fixtures/stored/go-baselines")
             .says(0, &[]);
         for script in ["releases/semver.sh", "record.sh", "releases/records.sh", "releases/version.sh"] {
             std::fs::copy(ci.join(script), bench.path("ci").join(script)).expect("it can be copied");
@@ -131,13 +132,13 @@ fn released_version_keeps_its_runs() {
 fn record_stays_whole() {
     let Some(repository) = Repository::in_development() else { return };
     repository.rejects(&[
-        ("rm tests/stored/go-baselines/1.0.0.json.zst", "1.0.0.json.zst is missing"),
-        ("echo >tests/stored/go-baselines/1.0.0.json.zst", "1.0.0.json.zst has changed"),
-        ("rm -r tests/stored/releases/1.0.0", "releases/1.0.0 is missing"),
-        ("rm tests/stored/releases/1.0.0/campaign.json", "releases/1.0.0 has changed"),
+        ("rm tests/fixtures/stored/go-baselines/1.0.0.json.zst", "1.0.0.json.zst is missing"),
+        ("echo >tests/fixtures/stored/go-baselines/1.0.0.json.zst", "1.0.0.json.zst has changed"),
+        ("rm -r tests/fixtures/stored/releases/1.0.0", "releases/1.0.0 is missing"),
+        ("rm tests/fixtures/stored/releases/1.0.0/campaign.json", "releases/1.0.0 has changed"),
         ("sed -i /^commit/d ci/releases/released.txt", "lacks the commit"),
         ("sed -i /^digest/d ci/releases/released.txt", "lacks the digests"),
-        ("sed -i /go-baselines/d ci/releases/released.txt", "lacks tests/stored/go-baselines/1.0.0.json.zst"),
+        ("sed -i /go-baselines/d ci/releases/released.txt", "lacks tests/fixtures/stored/go-baselines/1.0.0.json.zst"),
     ]);
 }
 
@@ -212,7 +213,7 @@ fn release_can_be_recorded_after_later_commits() {
     let released = repository.shell("git rev-parse HEAD~");
     repository.shell("ci/releases/semver.sh").says(0, &[&format!("--baseline-rev {} ", released.text().trim())]);
     repository.commit();
-    repository.rejects(&[("rm tests/stored/go-baselines/1.0.0.json.zst", "1.0.0.json.zst is missing")]);
+    repository.rejects(&[("rm tests/fixtures/stored/go-baselines/1.0.0.json.zst", "1.0.0.json.zst is missing")]);
 }
 
 #[test]

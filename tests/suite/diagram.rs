@@ -1,6 +1,6 @@
 //! `raftlab view`, and the page that it writes.
 //!
-//! The failing implementations are in `tests/impostors`. To run these tests alone, run `cargo build --example
+//! The failing implementations are in `tests/fixtures/impostors`. To run these tests alone, run `cargo build --example
 //! impostors` first.
 
 use std::fs;

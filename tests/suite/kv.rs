@@ -1,7 +1,7 @@
 //! The key/value service of labs 3A, 3B and 3X. The reference passes, and wrong services are caught. An
 //! implementation without a service gets a message that says what to do.
 //!
-//! The wrong services are in `tests/impostors`. To run these tests alone, run `cargo build --example impostors`
+//! The wrong services are in `tests/fixtures/impostors`. To run these tests alone, run `cargo build --example impostors`
 //! first.
 
 use crate::common;

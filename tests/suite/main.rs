@@ -13,7 +13,7 @@ mod reference_kv;
 mod reference_raft;
 #[path = "../../labs/reference/src/shardkv/mod.rs"]
 mod reference_shardkv;
-#[path = "../variants/student/mod.rs"]
+#[path = "../fixtures/variants/student/mod.rs"]
 mod variant;
 
 // The reader of gob in `parsers` expects this name.

@@ -1,6 +1,6 @@
 //! How the runs of wrong implementations end. Those that break a rule are in `rules.rs`.
 //!
-//! The implementations are in `tests/impostors`. To run these tests alone, run `cargo build --example impostors`
+//! The implementations are in `tests/fixtures/impostors`. To run these tests alone, run `cargo build --example impostors`
 //! first.
 
 use raftlab::lab::{Edition, Lab};
@@ -80,7 +80,7 @@ fn borrow_held_across_await_is_reported() {
         servers: &["S2"],
         evidence: "is held by a task that waits",
     });
-    let holder = place("tests/impostors", "holds across await");
+    let holder = place("tests/fixtures/impostors", "holds across await");
     let evidence = failure["evidence"].to_string();
     assert!(evidence.contains(&format!("waits for the `sleep` at {holder}")), "{holder} {evidence}");
 }
@@ -97,7 +97,7 @@ fn unknown_borrow_is_reported_with_possible_holders() {
         evidence: "a borrow that lives across an `.await`",
     });
     stands_at(&failure, "needs out of sight");
-    let holder = place("tests/impostors", "holds out of sight");
+    let holder = place("tests/fixtures/impostors", "holds out of sight");
     assert!(failure["evidence"].to_string().contains(&format!("waits for the `sleep` at {holder}")), "{failure}");
 }
 
@@ -266,7 +266,7 @@ fn run_that_never_yields_is_abandoned_and_reported() {
     let campaign = ["test", "2A", "-n", "2", "-j", "2", "--stuck-after", "1s", "--message-format", "json"];
     let ended = bench.run(&campaign);
     ended.says(1, &["STUCK 2A/many-elections", "never yields", "a loop without `.await`", "4/6 passed, 2 unknown"]);
-    let at_work = place("tests/impostors", "never yields");
+    let at_work = place("tests/fixtures/impostors", "never yields");
     for stuck in ended.json_of("run").iter().filter(|run| run["outcome"] == "stuck") {
         let failure = &stuck["failure"];
         assert!(failure["place"].as_str().is_some_and(|told| told.starts_with(&at_work)), "{at_work} {failure}");

@@ -13,7 +13,14 @@ const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 fn package_contains_all_required_files() {
     let listed = listed();
     let mut needed = BTreeSet::from(["Cargo.toml".to_owned(), "README.md".to_owned()]);
-    for folder in ["src", "labs/reference", "labs/skeleton", "tests/impostors", "tests/ticker", "tests/variants"] {
+    for folder in [
+        "src",
+        "labs/reference",
+        "labs/skeleton",
+        "tests/fixtures/impostors",
+        "tests/fixtures/ticker",
+        "tests/fixtures/variants",
+    ] {
         collect(folder, &mut needed);
     }
     needed.extend(

@@ -14,7 +14,7 @@ use crate::reference_kv as kv;
 use crate::reference_raft as raft;
 use crate::reference_shardkv as shardkv;
 
-/// The content of `tests/pinned.toml`.
+/// The content of `tests/fixtures/pinned.toml`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Pinned {
@@ -32,7 +32,7 @@ struct Run {
 }
 
 fn pinned() -> Vec<Run> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/pinned.toml");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/pinned.toml");
     let text = std::fs::read_to_string(path).expect("it can be read");
     toml::from_str::<Pinned>(&text).expect("it has the expected form").run
 }

@@ -1,7 +1,7 @@
 //! Implementations that break the rules. raftlab must name the rule, the servers and the
 //! evidence.
 //!
-//! The implementations are in `tests/impostors`. To run these tests alone, run `cargo build --example impostors`
+//! The implementations are in `tests/fixtures/impostors`. To run these tests alone, run `cargo build --example impostors`
 //! first.
 
 use crate::common::expected::{Expected, expect};

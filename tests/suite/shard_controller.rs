@@ -1,6 +1,6 @@
 //! The shard controller of labs 4A and 4X. The reference passes, and wrong controllers are caught, even without rules.
 //!
-//! The wrong controllers are in `tests/impostors`. To run these tests alone, run `cargo build --example impostors`
+//! The wrong controllers are in `tests/fixtures/impostors`. To run these tests alone, run `cargo build --example impostors`
 //! first. `tests/rules.rs` shows which rules they break.
 
 use crate::common;

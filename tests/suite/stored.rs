@@ -20,7 +20,7 @@ const TRACE: &str = "failing/initial-election/000001-0xac5077fa745c3938.log";
 
 pub(crate) fn stored(format: &str) -> Bench {
     let bench = Bench::new();
-    copy_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored").join(format), &bench.path(""));
+    copy_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/stored").join(format), &bench.path(""));
     bench
 }
 
@@ -30,8 +30,8 @@ fn text(bench: &Bench, file: &str) -> String {
 
 /// Returns the versions whose samples `ci/record.sh` has stored.
 fn recorded_releases() -> Vec<String> {
-    let folders =
-        fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored/releases")).expect("it is there");
+    let folders = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/stored/releases"))
+        .expect("it is there");
     let versions: Vec<String> = folders.flatten().map(|folder| folder.file_name().to_string_lossy().into()).collect();
     assert!(!versions.is_empty());
     versions
@@ -67,7 +67,7 @@ fn campaigns_of_recorded_releases_keep_their_runs_and_findings() {
 #[test]
 fn baselines_of_recorded_releases_compare() {
     let bench = Bench::new();
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/stored");
     for version in recorded_releases() {
         for file in [format!("go-baselines/{version}.json.zst"), format!("releases/{version}/all-tests.json.zst")] {
             let baseline = folder.join(file).to_string_lossy().into_owned();

@@ -1,7 +1,7 @@
 //! A student's way from an empty folder to a passing 4B. The tests run `raftlab new`, compile the new crate with
 //! cargo, and check the commands in its README.
 //!
-//! The patches in `tests/student` write a Raft and a service into the skeleton, part by part. They may have to change
+//! The patches in `tests/fixtures/student` write a Raft and a service into the skeleton, part by part. They may have to change
 //! when the skeleton changes.
 
 use std::collections::BTreeSet;
@@ -17,14 +17,14 @@ const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
 /// The parts of the labs, each with the patch that implements it.
 const PARTS: [(&str, &str); 8] = [
-    ("2A", include_str!("../student/2A.patch")),
-    ("2B", include_str!("../student/2B.patch")),
-    ("2C", include_str!("../student/2C.patch")),
-    ("2D", include_str!("../student/2D.patch")),
-    ("3A", include_str!("../student/3A.patch")),
-    ("3B", include_str!("../student/3B.patch")),
-    ("4A", include_str!("../student/4A.patch")),
-    ("4B", include_str!("../student/4B.patch")),
+    ("2A", include_str!("../fixtures/student/2A.patch")),
+    ("2B", include_str!("../fixtures/student/2B.patch")),
+    ("2C", include_str!("../fixtures/student/2C.patch")),
+    ("2D", include_str!("../fixtures/student/2D.patch")),
+    ("3A", include_str!("../fixtures/student/3A.patch")),
+    ("3B", include_str!("../fixtures/student/3B.patch")),
+    ("4A", include_str!("../fixtures/student/4A.patch")),
+    ("4B", include_str!("../fixtures/student/4B.patch")),
 ];
 
 impl Crate {
@@ -45,7 +45,7 @@ impl Crate {
             let file = self.path(original.strip_prefix("a/").expect("paths begin so"));
             let text = fs::read_to_string(&file).expect("it is in the skeleton");
             let changed = diffy::apply(&text, change.patch().as_text().expect("it is text"))
-                .unwrap_or_else(|error| panic!("{original} has changed, so tests/student must: {error}"));
+                .unwrap_or_else(|error| panic!("{original} has changed, so tests/fixtures/student must: {error}"));
             fs::write(&file, changed).expect("it can be written");
         }
     }
@@ -177,7 +177,7 @@ fn solution_passes_and_its_readme_commands_work() {
 fn submission_for_an_earlier_release_passes() {
     let student = Crate::new("earlier", &[]);
     fs::remove_dir_all(student.path("src")).expect("it is there");
-    common::copy_all(&Path::new(ROOT).join("tests/stored/submission"), &student.path(""));
+    common::copy_all(&Path::new(ROOT).join("tests/fixtures/stored/submission"), &student.path(""));
     student.raftlab("test 2D kv-one-key 4A shards-static -n 1 --traces none").says(0, &["12 runs passed"]);
 }
 

@@ -11,7 +11,7 @@ use super::sample::{Tested, everything, grade, not_built, partial};
 use super::{NOT_FOR_STUDENTS, is_plain, replay};
 use crate::schema::{refuses, valid};
 
-const SCHEMA: &str = include_str!("../../schemas/classroom.json");
+const SCHEMA: &str = include_str!("../../fixtures/schemas/classroom.json");
 
 /// The variables that the runner sets and raftlab reads.
 fn environment() -> BTreeMap<&'static str, &'static str> {

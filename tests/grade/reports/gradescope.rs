@@ -9,7 +9,7 @@ use super::sample::{HIDDEN_TEST, HOSTILE, LATER_TEST, SECRET, SEED, Tested, ever
 use super::{NOT_FOR_STUDENTS, is_plain, replay};
 use crate::schema::{refuses, valid};
 
-const SCHEMA: &str = include_str!("../../schemas/gradescope.json");
+const SCHEMA: &str = include_str!("../../fixtures/schemas/gradescope.json");
 
 fn results(grade: &Grade) -> Value {
     valid(SCHEMA, &gradescope(grade, &replay()))

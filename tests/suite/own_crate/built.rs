@@ -1,4 +1,4 @@
-//! `raftlab` builds and tests a crate with the Raft of `tests/ticker`.
+//! `raftlab` builds and tests a crate with the Raft of `tests/fixtures/ticker`.
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};
@@ -34,8 +34,8 @@ pub(super) fn ticker(name: &'static str) -> Crate {
 
 pub(super) fn with_ticker(own: Crate) -> Crate {
     own.types("mv src ../skeleton && mkdir src && cp ../skeleton/prints.rs src").says(0, &[]);
-    fs::write(own.path(RAFT), include_str!("../../ticker/raft.rs")).unwrap();
-    fs::write(own.path("src/main.rs"), include_str!("../../ticker/ticker.rs")).unwrap();
+    fs::write(own.path(RAFT), include_str!("../../fixtures/ticker/raft.rs")).unwrap();
+    fs::write(own.path("src/main.rs"), include_str!("../../fixtures/ticker/ticker.rs")).unwrap();
     edit(&own, ["src/main.rs", "mod raft;", "#[macro_use] mod prints; mod raft;"]);
     own
 }

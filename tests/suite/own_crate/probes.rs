@@ -114,7 +114,7 @@ fn probes_keep_the_meaning_of_odd_code() {
 #[ignore = "builds a crate"]
 fn variants_keep_their_digests() {
     let own = Crate::new("variants", &[]);
-    own.types(&format!("rm -r src && cp -r '{ROOT}/tests/variants' src && mv src/variants.rs src/main.rs"))
+    own.types(&format!("rm -r src && cp -r '{ROOT}/tests/fixtures/variants' src && mv src/variants.rs src/main.rs"))
         .says(0, &[]);
     for (variant, test) in [("pre-vote", "snapshot-basic"), ("pushes-shards", "shards-join-leave")] {
         own.types(&format!("VARIANT={variant} raftlab replay {test} --iteration 1 --code 1.0")).says(0, &[KEPT]);
