@@ -46,10 +46,11 @@ fi
 (cd "$sources/labs/go" && "$raftlab" test all -n 1 --traces none --save-baseline "$work/go.json.zst")
 ci/releases/samples.sh "$raftlab" "$sources" "$work/samples"
 zstd -q -19 "$sources/ci/baseline.json" -o "$work/samples/all-tests.json.zst"
+tar -C "$work/samples" -c . | zstd -q -19 -o "$work/samples.tar.zst"
 
 # The repository only changes now that all steps have succeeded.
 mkdir -p "$(dirname "$samples")"
-mv "$work/samples" "$samples"
+mv "$work/samples.tar.zst" "$samples"
 mv "$work/go.json.zst" "$go_baseline"
 {
     echo "# ci/record.sh writes this file, and ci/releases/version.sh checks it."

@@ -14,7 +14,7 @@ released=$(recorded version)
 remedy="run ci/record.sh with the commit of that release"
 
 # Prints a line for each test of a baseline, with the digests of its runs.
-runs_in() { zstd -dcf "$1" | jq -er '.tests[] | "\(.test) \([.runs[][1]])"' | LC_ALL=C sort; }
+runs_in() { zstd -dcf <"$1" | jq -er '.tests[] | "\(.test) \([.runs[][1]])"' | LC_ALL=C sort; }
 
 # Succeeds if the second baseline has all runs of the first. It may have new tests.
 keeps_runs() {
@@ -23,7 +23,8 @@ keeps_runs() {
     [ -z "$(LC_ALL=C comm -23 <(echo "$earlier") <(echo "$later"))" ]
 }
 
-rust_baseline_of() { echo "tests/fixtures/stored/releases/$1/all-tests.json.zst"; }
+# Prints the baseline that a release had in ci/baseline.json.
+rust_baseline_of() { zstd -dc "tests/fixtures/stored/releases/$1.tar.zst" | tar -xO ./all-tests.json.zst | zstd -dc; }
 
 check_record() {
     local newest piece sum
@@ -45,7 +46,7 @@ check_released_version() {
     local raise="raise the version in Cargo.toml" state='[.campaign.tests[].digest, .tests[].runs[][1]]'
     [ "$(headings | head -n 1)" = "$released" ] || fail "CHANGELOG.md has changes after $released: $raise"
     diff <(recorded digest) ci/checks/digests.txt >&2 || fail "ci/checks/digests.txt differs from that of $released: $raise"
-    [ "$(zstd -dc "$(rust_baseline_of "$released")" | jq -c "$state")" = "$(jq -c "$state" ci/baseline.json)" ] ||
+    [ "$(rust_baseline_of "$released" | jq -c "$state")" = "$(jq -c "$state" ci/baseline.json)" ] ||
         fail "ci/baseline.json has other tests or runs than that of $released: $raise"
 }
 
@@ -66,7 +67,7 @@ check_new_version() {
     [ -z "$(git tag --list "v$version" 2>/dev/null)" ] || fail "$version has a tag, but no record: $remedy"
     [ "$(headings | head -n 1)" = Unreleased ] || fail "$version is not released: begin CHANGELOG.md with the heading \"Unreleased\""
 
-    keeps_runs "$(rust_baseline_of "$released")" ci/baseline.json || require_warning Rust
+    keeps_runs <(rust_baseline_of "$released") ci/baseline.json || require_warning Rust
     # Another version of Go always gives other runs. That is no change of raftlab.
     read -r go digest < <(recorded digest | grep '^go')
     grep -q "^$go " ci/checks/digests.txt || return 0
@@ -78,10 +79,10 @@ check_new_version() {
 
 # Prints the earlier releases whose seeds give today's runs in Rust.
 releases_with_same_runs() {
-    local folder earlier
-    for folder in tests/fixtures/stored/releases/*; do
-        earlier=${folder##*/}
-        keeps_runs "$(rust_baseline_of "$earlier")" ci/baseline.json || continue
+    local archive earlier
+    for archive in tests/fixtures/stored/releases/*.tar.zst; do
+        earlier=$(basename "$archive" .tar.zst)
+        keeps_runs <(rust_baseline_of "$earlier") ci/baseline.json || continue
         [ "$earlier" = "$version" ] || echo "$earlier"
         # These two have no record, and the runs of 0.1.3.
         [ "$earlier" != 0.1.3 ] || printf '%s\n' 0.1.1 0.1.2

@@ -2,6 +2,7 @@
 #![allow(dead_code, reason = "every test binary compiles this, and none needs all of it")]
 
 pub(crate) mod agreement;
+pub(crate) mod archives;
 pub(crate) mod browser;
 pub(crate) mod diagram;
 pub(crate) mod expected;

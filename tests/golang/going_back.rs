@@ -170,8 +170,7 @@ fn error_of_a_later_part_stays_one_in_every_command() {
 #[test]
 fn open_problems_of_an_earlier_release_move_into_the_record() {
     let solution = with_rare_panic();
-    let stored = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/stored/open-problems");
-    super::common::copy_all(&stored, &solution.0.path("raftlab-runs/old"));
+    super::common::archives::unpack("open-problems", &solution.0.path("raftlab-runs/old"));
     // Without its note about the solution's folder, a campaign is recognised by the name with the version of Go.
     let rename = "cd raftlab-runs/old; text=$(sed \"s/go1[.][0-9.]*/$(go env GOVERSION)/\" campaign.json); echo \"$text\" >campaign.json";
     solution.0.shell(rename).says(0, &[]);

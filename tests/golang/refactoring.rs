@@ -44,8 +44,7 @@ fn record_and_baseline_of_an_earlier_release_follow_a_renamed_function() {
         "timeout := ",
         "timeout := time.Millisecond + ",
     );
-    let stored = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/stored/known-race");
-    super::common::copy_all(&stored, &solution.0.path("raftlab-runs"));
+    super::common::archives::unpack("known-race", &solution.0.path("raftlab-runs"));
     assert_race_is_old(&solution, "startElection", &["--baseline raftlab-runs/baseline.json"]);
 }
 

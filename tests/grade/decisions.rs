@@ -1,11 +1,10 @@
 //! A class keeps its teacher's decisions. `sequences` tries many more orders, but never compiles a hand-in.
 
 use std::fs;
-use std::path::Path;
 
 use crate::common::{self, strangers};
 use crate::go_class::{HOW, class, columns, graded_school};
-use crate::school::{ROOT, School};
+use crate::school::School;
 
 fn score(school: &School, name: &str) -> String {
     let grade = school.submission("grades", name);
@@ -235,7 +234,7 @@ fn merge_takes_the_decisions_that_only_its_parts_have_made() {
 fn adjusted_class_of_0_1_4_goes_on() {
     let school = School::for_go();
     let grade = |options: &str| school.graded(&format!("{options} --out grades"));
-    common::copy_all(&Path::new(ROOT).join("tests/fixtures/stored/grades-format-3"), &school.bench.path("grades"));
+    common::archives::unpack("grades-format-3", &school.bench.path("grades"));
     school.shell("cp -r grades/ann/src ann && cp -r grades/bob/earlier-grades/1/src bob").says(0, &[]);
     let (table, files) = (school.text("grades/students.csv"), strangers::tree(&school.bench.path("grades")));
     grade("ann bob --resume --test 3A/initial-election,3A/re-election").says(2, &["--keep-decisions"]);

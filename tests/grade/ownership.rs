@@ -1,11 +1,10 @@
 //! Grading only replaces what raftlab has written.
 
 use std::fs;
-use std::path::Path;
 
 use crate::common::{self, strangers};
 use crate::go_class::graded_school;
-use crate::school::{ROOT, School};
+use crate::school::School;
 
 const OF_CLASS: [&str; 7] =
     ["class.json", "grades.csv", "grades.json", "canvas.csv", ".raftlab-files", ".raftlab-unpacked", ".unpacked"];
@@ -105,7 +104,7 @@ fn grades_cannot_go_into_their_hand_ins() {
 fn manifests_tell_the_files_of_an_earlier_release() {
     for name in ["grades/canvas.csv", "grades/alice/feedback.html"] {
         let school = School::for_go();
-        common::copy_all(&Path::new(ROOT).join("tests/fixtures/stored/grades"), &school.bench.path("grades"));
+        common::archives::unpack("grades", &school.bench.path("grades"));
         school.bench.write(name, "mine");
         school.graded("--resume --out grades").says(2, &[name, "raftlab did not write this"]);
         assert_eq!(school.text(name), "mine");

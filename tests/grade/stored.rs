@@ -7,8 +7,14 @@ use crate::school::{ROOT, School};
 
 fn school() -> School {
     let school = School::for_go();
-    common::copy_all(&Path::new(ROOT).join("tests/fixtures/stored/grades"), &school.bench.path("grades"));
+    common::archives::unpack("grades", &school.bench.path("grades"));
     school
+}
+
+fn unpack_grades(release: &str, school: &School) {
+    let samples = school.bench.path("samples");
+    common::archives::unpack(&format!("releases/{release}"), &samples);
+    std::fs::rename(samples.join("grades"), school.bench.path("grades")).expect("the release has grades");
 }
 
 #[test]
@@ -48,7 +54,7 @@ fn other_policy_needs_runs_that_tell_the_score() {
 #[test]
 fn grades_of_format_1_keep_their_policy_until_another_is_named() {
     let school = School::for_go();
-    common::copy_all(&Path::new(ROOT).join("tests/fixtures/stored/grades-format-1"), &school.bench.path("grades"));
+    common::archives::unpack("grades-format-1", &school.bench.path("grades"));
     let (table, before) = (school.text("grades/grades.csv"), school.submission("grades", "forgets-vote"));
     school.graded("--resume --out grades").says(0, &["policy: strict"]);
     assert_eq!(school.text("grades/grades.csv"), table);
@@ -60,12 +66,9 @@ fn grades_of_format_1_keep_their_policy_until_another_is_named() {
 
 #[test]
 fn grades_of_recorded_releases_keep_their_scores_and_feedback() {
-    let releases = std::fs::read_dir(Path::new(ROOT).join("tests/fixtures/stored/releases")).expect("it is there");
-    let releases: Vec<_> = releases.flatten().collect();
-    assert!(!releases.is_empty());
-    for release in releases {
+    for release in common::archives::recorded_releases() {
         let school = School::for_go();
-        common::copy_all(&release.path().join("grades"), &school.bench.path("grades"));
+        unpack_grades(&release, &school);
         let (table, before) = (school.text("grades/grades.csv"), school.submission("grades", "forgets-vote"));
         school.graded("--resume --out grades").says(0, &["policy: standard"]);
         assert_eq!(school.text("grades/grades.csv"), table, "{release:?}");
@@ -78,10 +81,7 @@ fn grades_of_recorded_releases_keep_their_scores_and_feedback() {
 #[test]
 fn late_work_in_the_class_of_another_release_gets_a_warning() {
     let school = School::for_go();
-    common::copy_all(
-        &Path::new(ROOT).join("tests/fixtures/stored/releases/0.1.4/grades"),
-        &school.bench.path("grades"),
-    );
+    unpack_grades("0.1.4", &school);
     common::copy_all(&Path::new(ROOT).join("labs/go/src"), &school.bench.path("late/src"));
     school.graded("late --resume --dry-run --out grades").says(0, &["raftlab 0.1.4 has graded other students"]);
 }
@@ -89,7 +89,7 @@ fn late_work_in_the_class_of_another_release_gets_a_warning() {
 #[test]
 fn several_adjustments_of_0_1_7_keep_their_score() {
     let school = School::for_go();
-    common::copy_all(&Path::new(ROOT).join("tests/fixtures/stored/grades-format-4"), &school.bench.path("grades"));
+    common::archives::unpack("grades-format-4", &school.bench.path("grades"));
     let tables = || ["grades.csv", "canvas.csv"].map(|name| school.text(&format!("grades/{name}")));
     let before = tables();
     let ended = school.graded("--resume --out grades");

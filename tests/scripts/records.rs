@@ -134,8 +134,8 @@ fn record_stays_whole() {
     repository.rejects(&[
         ("rm tests/fixtures/stored/go-baselines/1.0.0.json.zst", "1.0.0.json.zst is missing"),
         ("echo >tests/fixtures/stored/go-baselines/1.0.0.json.zst", "1.0.0.json.zst has changed"),
-        ("rm -r tests/fixtures/stored/releases/1.0.0", "releases/1.0.0 is missing"),
-        ("rm tests/fixtures/stored/releases/1.0.0/campaign.json", "releases/1.0.0 has changed"),
+        ("rm tests/fixtures/stored/releases/1.0.0.tar.zst", "releases/1.0.0.tar.zst is missing"),
+        ("echo >>tests/fixtures/stored/releases/1.0.0.tar.zst", "releases/1.0.0.tar.zst has changed"),
         ("sed -i /^commit/d ci/releases/released.txt", "lacks the commit"),
         ("sed -i /^digest/d ci/releases/released.txt", "lacks the digests"),
         ("sed -i /go-baselines/d ci/releases/released.txt", "lacks tests/fixtures/stored/go-baselines/1.0.0.json.zst"),

@@ -1,8 +1,8 @@
 //! The files of earlier releases open whole.
 
 use std::fs;
-use std::path::Path;
 
+use crate::common::archives::{self, recorded_releases};
 use crate::common::{Bench, copy_all};
 
 /// Each format, with the rule and one sentence of its first failure, and one of the run that shows the mistake best.
@@ -20,21 +20,12 @@ const TRACE: &str = "failing/initial-election/000001-0xac5077fa745c3938.log";
 
 pub(crate) fn stored(format: &str) -> Bench {
     let bench = Bench::new();
-    copy_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/stored").join(format), &bench.path(""));
+    archives::unpack(format, &bench.path(""));
     bench
 }
 
 fn text(bench: &Bench, file: &str) -> String {
     fs::read_to_string(bench.path(file)).expect("it is there")
-}
-
-/// Returns the versions whose samples `ci/record.sh` has stored.
-fn recorded_releases() -> Vec<String> {
-    let folders = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/stored/releases"))
-        .expect("it is there");
-    let versions: Vec<String> = folders.flatten().map(|folder| folder.file_name().to_string_lossy().into()).collect();
-    assert!(!versions.is_empty());
-    versions
 }
 
 #[test]
@@ -66,11 +57,10 @@ fn campaigns_of_recorded_releases_keep_their_runs_and_findings() {
 
 #[test]
 fn baselines_of_recorded_releases_compare() {
-    let bench = Bench::new();
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/stored");
     for version in recorded_releases() {
-        for file in [format!("go-baselines/{version}.json.zst"), format!("releases/{version}/all-tests.json.zst")] {
-            let baseline = folder.join(file).to_string_lossy().into_owned();
+        let bench = stored(&format!("releases/{version}"));
+        for file in [archives::stored(&format!("go-baselines/{version}.json.zst")), bench.path("all-tests.json.zst")] {
+            let baseline = file.to_string_lossy().into_owned();
             bench.run(&["compare", &baseline, &baseline]).says(0, &["are identical", "the same as"]);
         }
     }
@@ -157,7 +147,8 @@ fn later_formats_are_named() {
 
 #[test]
 fn baselines_in_go_of_all_releases_compare() {
-    let bench = stored("go-baselines");
+    let bench = Bench::new();
+    copy_all(&archives::stored("go-baselines"), &bench.path(""));
     for [earlier, later] in [["7ea1ab2", "0.1.2"], ["8c66c73", "0.1.2"], ["8c66c73", "0350a22"]] {
         bench
             .shell(&format!("$PROGRAM compare {earlier}.json.zst {later}.json.zst"))
