@@ -1,4 +1,5 @@
-# Builds raftlab for all platforms. A tag such as v0.1.0 also publishes the files as a release.
+# Builds raftlab for all platforms. A tag such as v0.1.0 also publishes the files as a GitHub release.
+# Publishing to crates.io and PyPI is disabled until a maintainer follows "Enable publishing" in CONTRIBUTING.md.
 name: release
 
 on:
@@ -10,7 +11,15 @@ permissions:
   contents: read
 
 jobs:
+  tag:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v7
+      - if: github.ref_type == 'tag'
+        run: ci/releases/tag.sh "$GITHUB_REF_NAME"
+
   build:
+    needs: tag
     strategy:
       fail-fast: false
       matrix:
@@ -61,8 +70,8 @@ jobs:
 
   publish:
     # A platform that fails must not hold back the others.
-    if: ${{ !cancelled() && startsWith(github.ref, 'refs/tags/') }}
-    needs: build
+    if: ${{ !cancelled() && github.ref_type == 'tag' && needs.tag.result == 'success' }}
+    needs: [tag, build]
     runs-on: ubuntu-latest
     permissions:
       contents: write
@@ -74,3 +83,40 @@ jobs:
       - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag --generate-notes dist/*
         env:
           GH_TOKEN: ${{ github.token }}
+
+  crate:
+    if: ${{ !cancelled() && needs.publish.result == 'success' && vars.PUBLISH_CRATE == 'true' }}
+    needs: publish
+    runs-on: ubuntu-latest
+    environment: publish
+    permissions:
+      contents: read
+      id-token: write
+    steps:
+      - uses: actions/checkout@v7
+      - run: rustup toolchain install stable --profile minimal
+      # The token is short-lived, so the long build comes first.
+      - run: cargo publish --locked --dry-run
+      - id: login
+        uses: rust-lang/crates-io-auth-action@v1
+      - run: cargo publish --locked --no-verify
+        env:
+          CARGO_REGISTRY_TOKEN: ${{ steps.login.outputs.token }}
+
+  wheels:
+    if: ${{ !cancelled() && needs.publish.result == 'success' && vars.PUBLISH_WHEELS == 'true' }}
+    needs: publish
+    runs-on: ubuntu-latest
+    environment: publish
+    permissions:
+      id-token: write
+    steps:
+      - uses: actions/download-artifact@v8
+        with:
+          path: dist
+          merge-multiple: true
+      # The action uploads every file of its directory.
+      - run: mkdir wheels && mv dist/*.whl wheels
+      - uses: pypa/gh-action-pypi-publish@release/v1
+        with:
+          packages-dir: wheels

@@ -42,7 +42,7 @@ impl Repository {
         bench
             .shell("mkdir -p bin ci/checks ci/releases .ci labs/go src/grade/scores tests/fixtures/stored/go-baselines")
             .says(0, &[]);
-        for script in ["releases/semver.sh", "record.sh", "releases/records.sh", "releases/version.sh"] {
+        for script in ["releases/semver.sh", "record.sh", "releases/records.sh", "releases/tag.sh", "releases/version.sh"] {
             std::fs::copy(ci.join(script), bench.path("ci").join(script)).expect("it can be copied");
         }
         for (file, text) in [
@@ -126,6 +126,15 @@ fn released_version_keeps_its_runs() {
         ("sed -i s/d1/d2/ ci/baseline.json", "raise the version"),
         ("sed -i '2a ## Unreleased' CHANGELOG.md", "raise the version"),
     ]);
+}
+
+#[test]
+fn only_the_recorded_version_can_be_tagged() {
+    let Some(repository) = Repository::released() else { return };
+    repository.shell("ci/releases/tag.sh v1.0.0").says(0, &[]);
+    repository.shell("ci/releases/tag.sh v1.0.1").says(1, &["Cargo.toml has version 1.0.0"]);
+    repository.edit("sed -i s/1.0.0/1.0.1/ Cargo.toml");
+    repository.shell("ci/releases/tag.sh v1.0.1").says(1, &["1.0.1 is not recorded"]);
 }
 
 #[test]
