@@ -128,7 +128,8 @@ pub(super) fn choose<'a, T>(
     let order = |one: &Candidate<'_, T>| {
         let rank = pattern.rank(one.field);
         let class = match (rank, one.fit) {
-            (Some(0), Fit::Follows | Fit::Plausible) if !is_outdone(one) => 0,
+            (Some(_), Fit::Follows | Fit::Plausible) if is_outdone(one) => 3,
+            (Some(0), Fit::Follows | Fit::Plausible) => 0,
             (Some(_), Fit::Follows) => 1,
             (None, Fit::Follows) => 2,
             (Some(_), Fit::Plausible) => 3,
@@ -196,17 +197,19 @@ mod tests {
 
     #[test]
     fn field_that_always_fits_beats_one_that_only_has_the_name() {
-        let chosen = |names: [&str; 2]| {
+        let chosen = |names: [&str; 2], first_fit| {
             let fields = names.map(|name| Field::of(&format!("Args.{name} int8")));
             let candidate = |field| {
-                let (fit, score) = if field == &fields[0] { (Fit::Plausible, 5) } else { (Fit::Follows, 9) };
+                let (fit, score) = if field == &fields[0] { (first_fit, 5) } else { (Fit::Follows, 9) };
                 Some(Candidate { field, fit, score, value: () })
             };
             choose(&TERM, &fields, candidate, |_, _| false).map(|found| found.field).unwrap_or_default()
         };
-        assert_eq!(chosen(["Before/Entry.Term", "LeaderTerm"]), "LeaderTerm");
-        assert_eq!(chosen(["Before/Entry.Term", "Epoch"]), "Epoch");
-        assert_eq!(chosen(["Term", "PrevLogTerm"]), "Term", "its sender can have a bug");
+        for fit in [Fit::Plausible, Fit::Follows] {
+            assert_eq!(chosen(["Before/Entry.Term", "LeaderTerm"], fit), "LeaderTerm");
+            assert_eq!(chosen(["Before/Entry.Term", "Epoch"], fit), "Epoch");
+        }
+        assert_eq!(chosen(["Term", "PrevLogTerm"], Fit::Plausible), "Term", "its sender can have a bug");
     }
 
     #[test]
