@@ -112,7 +112,10 @@ impl<'a> Chain<'a> {
             alike.map(|access| access.goroutine).find(|goroutine| !waits(*goroutine))
         };
         // Some always end like that, such as the one for the leader itself.
-        if ended_in(sender).is_some() {
+        let is_round = |step: &&Arc<Step>| {
+            step.number <= sender.number && step.accesses.iter().any(|access| access.stack == *start)
+        };
+        if self.of(sender.server.server).filter(is_round).all(|step| ended_in(step).is_some()) {
             return None;
         }
         let later = self.of(sender.server.server).take_while(|step| step.number > sender.number);
