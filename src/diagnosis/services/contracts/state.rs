@@ -156,7 +156,10 @@ impl<'b, 'a> Contracts<'b, 'a> {
                 let last = fields.iter().max_by_key(|change| change.at).filter(|change| change.at > written);
                 // What a handler or a timer writes does not come from a snapshot.
                 let is_overwritten = last.is_some_and(|change| change.field.writer == Writer::Other);
-                self.lost_by_snapshot((server, at), index, &what, lacks).filter(|_| !is_overwritten).or_else(|| {
+                let lost = self
+                    .lost_by_snapshot((server, at), index, &what, lacks)
+                    .or_else(|| self.lost_before(exchange, write, &fields));
+                lost.filter(|_| !is_overwritten).or_else(|| {
                     let change = last?;
                     let sentence = format!("{server} lost {what} at {}", change.at);
                     let says = change.fact().text(self.explainer.terms);
@@ -164,6 +167,22 @@ impl<'b, 'a> Contracts<'b, 'a> {
                 })
             }
         }
+    }
+
+    /// A server that has lost a version through a snapshot refuses all later Puts, so this goes back to the lost one. `fields`
+    /// are the last values that the server has stored for the key.
+    fn lost_before(&self, exchange: &Exchange<'a>, write: &Exchange<'a>, fields: &[&Change]) -> Option<Breach> {
+        let (server, (at, _)) = (exchange.server()?, exchange.executed?);
+        if fields.iter().any(|change| change.field.value.is_some()) || exchange.group.is_some() {
+            return None;
+        }
+        let earlier = |write: &Exchange<'a>| self.model.execution(write)?.write;
+        std::iter::successors(earlier(write), |write| earlier(write)).find_map(|write| {
+            let [value, _] = stored(write);
+            let lacks = |bytes: &[u8]| text_of(&value).and_then(|text| contains_text(bytes, text)) == Some(false);
+            let what = format!("version {} of key {}", version_after(Some(write)), exchange.key());
+            self.lost_by_snapshot((server, at), write.executed?.1, &what, lacks)
+        })
     }
 
     /// Finds the step of a move that has lost a key: the old group's copy, its way to the new group, or the installation.
