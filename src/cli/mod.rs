@@ -64,7 +64,7 @@ mod watch;
 use std::ffi::OsString;
 use std::process::ExitCode;
 
-use clap::{CommandFactory as _, Parser as _};
+use clap::CommandFactory as _;
 
 use crate::api::{MakeRaft, Submission};
 use crate::cluster::library::Library;
@@ -105,7 +105,7 @@ fn command_line(own: Own<'_>, bugs: Option<Bugs>) -> ExitCode {
         return exit;
     }
     let ended = match spelling::arguments(std::env::args_os()) {
-        Ok(arguments) => match Args::try_parse_from(&arguments) {
+        Ok(arguments) => match Args::of(&arguments) {
             Ok(args) => dispatch(args, &arguments[1..], own, bugs),
             Err(error) => return usage(&error),
         },

@@ -9,7 +9,9 @@ mod run;
 mod short_help;
 mod traces;
 
-use clap::{Parser, Subcommand, ValueEnum};
+use std::ffi::OsString;
+
+use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand, ValueEnum};
 
 pub(super) use self::{campaign::*, others::*, results::*, run::*, traces::*};
 use super::version;
@@ -27,7 +29,7 @@ Exit codes:
 /// Test your solution to the MIT 6.5840 (6.824) Raft labs on a simulated clock.
 #[derive(Parser)]
 #[command(name = "raftlab", version, long_version = version::LONG.as_str(), after_help = EXIT_CODES, infer_subcommands = true)]
-#[command(mut_subcommands = short_help::shortened, defer = overview::with_groups)]
+#[command(mut_subcommands = short_help::shortened)]
 pub(super) struct Args {
     /// When to use colours.
     #[arg(long, value_enum, default_value_t, global = true, value_name = "WHEN")]
@@ -35,6 +37,13 @@ pub(super) struct Args {
 
     #[command(subcommand)]
     pub(super) command: Command,
+}
+
+impl Args {
+    /// Parses a command line. Unlike `try_parse_from`, its help groups the commands.
+    pub(super) fn of(arguments: &[OsString]) -> Result<Args, clap::Error> {
+        Args::from_arg_matches(&overview::with_groups(Args::command()).try_get_matches_from(arguments)?)
+    }
 }
 
 #[derive(Clone, Copy, Default, ValueEnum)]
@@ -107,8 +116,6 @@ pub(super) enum Command {
 
 #[cfg(test)]
 mod tests {
-    use clap::CommandFactory as _;
-
     use super::*;
 
     #[test]

@@ -51,7 +51,7 @@ mod tests {
 
     #[test]
     fn each_visible_command_has_a_group_and_fits_one_line() {
-        let mut program = super::super::Args::command();
+        let mut program = with_groups(super::super::Args::command());
         let visible = program.get_subcommands().filter(|command| !command.is_hide_set());
         let visible = BTreeSet::from_iter(visible.map(|command| command.get_name().to_owned()));
         assert_eq!(visible, GROUPS.iter().flat_map(|(_, names)| names.split(' ')).map(str::to_owned).collect());
