@@ -42,7 +42,9 @@ impl Repository {
         bench
             .shell("mkdir -p bin ci/checks ci/releases .ci labs/go src/grade/scores tests/fixtures/stored/go-baselines")
             .says(0, &[]);
-        for script in ["releases/semver.sh", "record.sh", "releases/records.sh", "releases/tag.sh", "releases/version.sh"] {
+        for script in
+            ["releases/semver.sh", "record.sh", "releases/records.sh", "releases/tag.sh", "releases/version.sh"]
+        {
             std::fs::copy(ci.join(script), bench.path("ci").join(script)).expect("it can be copied");
         }
         for (file, text) in [
