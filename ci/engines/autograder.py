@@ -8,7 +8,7 @@ both, and the job's log, so raftlab does not mention hidden tests there.
 This folder must also contain:
 
 - `lab.toml`, which defines the tests. Unless it states `iterations`, this script uses `-n auto`.
-- A wheel of raftlab for Linux, unless RAFTLAB_WHEEL has the URL of one. `docs/reference/install.md` says how to build it. The
+- A wheel of raftlab for Linux, unless RAFTLAB_WHEEL has the URL of one. `docs/README.md` says how to build it. The
   runner stops after 15 minutes, which is not enough to compile raftlab.
 - `ci/go.sh` as `go.sh`, unless the runner's own Go is good enough. With another version, the same seeds give other runs.
 

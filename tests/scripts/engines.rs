@@ -711,7 +711,7 @@ mod releases {
             "cd '{root}' && grep -rhoE 'cargo [+a-z ]*install [^`]*--git [^`]*' *.md docs ci .github labs/*/*.md src"
         );
         let found = bench.shell(&search);
-        assert!(found.text().contains("--git URL"), "docs/reference/install.md has no such command: {}", found.stderr);
+        assert!(found.text().contains("--git URL"), "docs/README.md has no such command: {}", found.stderr);
         for command in found.text().lines() {
             install(command).says(101, &["binary `raftlab` already exists in destination"]);
         }

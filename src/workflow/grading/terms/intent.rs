@@ -1,7 +1,7 @@
 //! Decides whether a command means a value that differs from that of its class, or only repeats an earlier command.
 //!
 //! Teachers take commands from the history of their shell, and keep their lab files. Neither may undo what they have
-//! decided since. `docs/reference/classes.md` has these rules as a table.
+//! decided since. `docs/design/README.md` has these rules as a table.
 
 use super::request::Request;
 use crate::grade::{ClassFile, Decision, Effect, StatedIn};
