@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use crate::fact::Terms;
-use crate::lab::{Change, Edition, Lab, Part, Services, Wording, Year};
+use crate::lab::{Change, Lab, Services, Wording, Year};
 use crate::oracle::{Needs, OF_GOB, OF_GOROUTINES, Rule, rules};
 
 const MARK: &str =
@@ -47,18 +47,6 @@ fn test_steps_are_up_to_date() {
         text.push('\n');
     }
     check_end_of_page("steps.md", &text);
-}
-
-fn line_of_part(part: &Part) -> String {
-    let names: Vec<String> = part.tests.iter().map(|test| format!("`{}`", test.info.name)).collect();
-    format!("- **{} {}:** {}\n", part.name, part.title, names.join(", "))
-}
-
-#[test]
-fn tests_are_up_to_date() {
-    let mut text = "\n## All tests since 2025\n\n".to_owned();
-    text.extend(Lab::built_in(Edition::From2024, Services::Since2025).parts.iter().map(line_of_part));
-    check_end_of_page("tests.md", &text);
 }
 
 #[test]

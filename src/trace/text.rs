@@ -1,6 +1,6 @@
 //! The text form of a trace, for people, `grep`, and the log viewers that students of the course use.
 //!
-//! Each event is one line: `<time> <TOPIC> S<n>.<life> T<term> <text>`. `docs/reference/traces.md` explains it. Lines are
+//! Each event is one line: `<time> <TOPIC> S<n>.<life> T<term> <text>`. `docs/students/traces.md` explains it. Lines are
 //! formatted without `write!`, because a run writes tens of thousands of them, and `write!` takes five times as long.
 
 use std::fmt::{self, Write as _};

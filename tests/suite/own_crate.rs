@@ -69,7 +69,7 @@ fn manual_lists_all_commands_that_run_the_code_of_a_crate() {
         }
     }
     for (page, words) in [
-        (include_str!("../../docs/teachers/isolation.md"), ", if it has a crate"),
+        (include_str!("../../docs/teachers/README.md"), ", if it has a crate"),
         (include_str!("../../docs/teachers/README.md"), " run its code with your rights"),
         (include_str!("../../docs/reference/rust.md"), " build that crate"),
     ] {

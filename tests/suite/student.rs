@@ -70,7 +70,7 @@ fn new_crate_says_what_to_write_first() {
     let (reports, summary) = ended.stderr.split_once("Found 1 problem.").expect("the summary counts it");
     let mentions = [reports, summary].map(|text| text.matches("not written yet").count());
     assert_eq!(mentions, [1, 1], "it has one report, and the summary names it:\n{}", ended.stderr);
-    for readme in [student.path("README.md"), Path::new(ROOT).join("docs/students/rust.md")] {
+    for readme in [student.path("README.md"), Path::new(ROOT).join("docs/reference/rust.md")] {
         shows_what_is_printed(&fs::read_to_string(readme).expect("it is there"), &ended.stderr);
     }
     let again = student.raftlab("replay 2A/initial-election --iteration 1");

@@ -1,4 +1,4 @@
-//! What each kind of step of a server or a clerk has to do. `docs/reference/duties.md` is made from this table.
+//! What each kind of step of a server or a clerk has to do. The duties in `docs/reference/rules.md` are made from this table.
 
 use crate::oracle::Stage::{self, Elections, Log, Persistence, Snapshots};
 
@@ -345,36 +345,33 @@ impl Duty {
 mod tests {
     use super::*;
 
-    const FIRST_HEADING: &str = "\n## Any message\n";
+    const FIRST_HEADING: &str = "\n### Any message\n";
 
     fn line(duty: Option<Duty>, row: Row) -> String {
         let Row { demand, source, rules, .. } = row;
         assert!(rules.iter().all(|rule| crate::oracle::rule_named(rule).is_some()), "{rules:?}");
         assert!(duty.is_some() || !rules.is_empty() || row.unseen.is_some(), "{demand} needs a check or a reason");
-        let comparison = match (duty, row.warns_from, row.unseen) {
-            (_, _, Some(reason)) => format!("Not seen. {reason}"),
-            (_, Some(stage), _) => format!("warns from part {}", stage.letter()),
-            (Some(_), ..) => "explains".to_owned(),
-            (None, ..) => String::new(),
-        };
-        format!("| {} | {demand} | {source} | {} | {comparison} |\n", duty.map_or("", Duty::name), rules.join(", "))
+        let mark = if row.warns_from.is_some() { "**" } else { "" };
+        let name = duty.map(|duty| format!("{mark}{}:{mark} ", duty.name())).unwrap_or_default();
+        let unseen = row.unseen.map(|reason| format!(" *Not checked:* {reason}")).unwrap_or_default();
+        format!("- {name}{} ({source}).{unseen}\n", demand.trim_end_matches('.'))
     }
 
-    /// With `UPDATE_DOCS=1`, this writes the tables.
+    /// With `UPDATE_DOCS=1`, this writes the lists.
     #[test]
     fn docs_list_all_duties() {
-        let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/duties.md");
+        let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/rules.md");
         let page = std::fs::read_to_string(&file).expect("the page is there");
         let mut wanted = page.split(FIRST_HEADING).next().expect("it has an introduction").to_owned();
         for (step, duties, others) in STEPS {
-            wanted += &format!("\n## {step}\n\n| Name | Duty | Source | Rules | Comparison |\n|---|---|---|---|---|\n");
+            wanted += &format!("\n### {step}\n\n");
             wanted.extend(duties.iter().map(|duty| line(Some(*duty), duty.row())));
             wanted.extend(others.iter().map(|row| line(None, *row)));
         }
         if std::env::var_os("UPDATE_DOCS").is_some() {
             std::fs::write(&file, &wanted).expect("the page can be written");
         } else {
-            assert!(page == wanted, "run this test with UPDATE_DOCS=1 to update docs/reference/duties.md");
+            assert!(page == wanted, "run this test with UPDATE_DOCS=1 to update docs/reference/rules.md");
         }
     }
 }

@@ -54,7 +54,7 @@ fn assert_answers(own: &Crate, question: &str, texts: &[&str]) {
 #[ignore = "builds a crate"]
 fn guide_and_bugs_of_the_reference_lead_to_their_lines() {
     let own = Crate::new("practice", &["--solution"]);
-    let page = fs::read_to_string(Path::new(ROOT).join("docs/students/rust.md")).unwrap();
+    let page = fs::read_to_string(Path::new(ROOT).join("docs/reference/rust.md")).unwrap();
     let shell = |line: &str| own.shell(line).env("PROGRAM", env!("CARGO_BIN_EXE_raftlab")).output().unwrap().into();
     assert_eq!(guide::follow(&page, &own.path(""), shell), [1, 1, 1, 0]);
 
@@ -71,6 +71,20 @@ fn guide_and_bugs_of_the_reference_lead_to_their_lines() {
     own.raftlab("replay --line state.rs:30").says(2, &["only for Go", "println!"]);
     own.raftlab("view --no-open -o run.html").says(0, &[]);
     assert!(code_in_page(&own.path("run.html")).contains("is_new = true"));
+}
+
+#[test]
+#[ignore = "builds a crate"]
+fn porting_example_of_the_guide_runs() {
+    let page = fs::read_to_string(Path::new(ROOT).join("docs/reference/rust.md")).unwrap();
+    let main = page.split("```rust\n").nth(1).and_then(|rest| rest.split("```").next()).expect("the page has Rust");
+    let own = Crate::new("ported", &[]);
+    own.types("rm -r src/*").says(0, &[]);
+    fs::write(own.path("src/main.rs"), main).unwrap();
+    fs::write(own.path("src/raft.rs"), include_str!("ported.rs.txt")).unwrap();
+    own.raftlab("test initial-election -n 1 --verdict-only").says(1, &["1 run: 0 passed"]);
+    own.raftlab("grep 'vote for term 1: true'").says(0, &[]);
+    own.raftlab("grep 'applied index=1'").says(0, &[]);
 }
 
 #[test]
