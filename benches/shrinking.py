@@ -4,7 +4,7 @@
 Usage: benches/shrinking.py [ID...]
 
 The IDs are those of `raftlab bugs`. The default is one variant of each bug in Raft and in the key/value service.
-The script prints a table in Markdown, which docs/design/accuracy.md explains, and writes the tests to target/shrinking.
+The script prints a table in Markdown, which docs/design/measurements.md explains, and writes the tests to target/shrinking.
 It exits with 1 if a shrunk test passes with its bug, or fails with the reference.
 """
 

@@ -2,7 +2,7 @@
 
 Usage: python3 benches/mutants/gaps.py RAFTLAB labs/go/src raft "check 3A 3B 3C 3D" >results.jsonl
 
-With several commands, a mistake gets the next one only if it has survived. docs/design/accuracy.md describes the method.
+With several commands, a mistake gets the next one only if it has survived. docs/design/measurements.md describes the method.
 """
 
 import argparse

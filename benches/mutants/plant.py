@@ -2,7 +2,7 @@
 
 Usage: python3 benches/mutants/plant.py RAFTLAB labs/go/src raft -n 40 >results.jsonl
 
-score.py sums the lines up. docs/design/accuracy.md describes the method.
+score.py sums the lines up. docs/design/measurements.md describes the method.
 """
 
 import argparse

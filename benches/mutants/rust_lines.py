@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Applies patches to a crate in Rust, one at a time, and checks whether each report begins in a function that its patch changes.
 
-The patches have the form of those in labs/bugs. docs/design/accuracy.md describes the method.
+The patches have the form of those in labs/bugs. docs/design/measurements.md describes the method.
 """
 
 import argparse

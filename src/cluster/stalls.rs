@@ -58,7 +58,7 @@ const SHARE: u32 = 10;
 const BURST: Duration = Duration::from_millis(12);
 
 /// On the normal machine, one of this many calls of `Start` is followed by a stall of so many microseconds.
-/// `docs/design/go.md` has the measurements.
+/// `docs/design/measurements.md` has the measurements.
 const PREEMPTED_START: u64 = 2_000;
 const PREEMPTION: RangeInclusive<u64> = 5_000..=10_000;
 

@@ -17,7 +17,7 @@ const FIRST_WAITS: u64 = 5;
 /// Number of requests that pass at once after one has waited in vain.
 const PAUSE: u32 = 100;
 
-/// Lets the requests of one link wait, and delivers the newest one first. `docs/design/go.md` has the measurements.
+/// Lets the requests of one link wait, and delivers the newest one first. `docs/design/measurements.md` has the measurements.
 ///
 /// Go runs the newest goroutine first. So the request to one follower can wait while whole operations finish through the others.
 /// It only waits while there is such work. Therefore a sender that waits for each reply is hardly delayed.
