@@ -12,15 +12,18 @@ pub(crate) fn follow(page: &str, solution: &Solution, codes: &[i32]) {
     }
     let cache = common::go_cache();
     let shell = |line: &str| {
-        solution.0.shell(&format!("cd src; export RAFTLAB_COMPILER=quick XDG_CACHE_HOME='{}'; {line}", cache.display()))
+        let author = "GIT_AUTHOR_NAME=a GIT_COMMITTER_NAME=a EMAIL=a@localhost";
+        solution.0.shell(&format!(
+            "cd src; export {author} RAFTLAB_COMPILER=quick XDG_CACHE_HOME='{}'; {line}",
+            cache.display()
+        ))
     };
     assert_eq!(guide::follow(page, &solution.0.path("src"), shell), codes);
 }
 
 #[test]
 fn readme_shows_the_last_screen() {
-    let solution = Solution::new().with("raft/replication.go", "rf.role = Leader", "rf.role, rf.votedFor = Leader, -1");
-    follow(include_str!("../../README.md"), &solution, &[1]);
+    follow(include_str!("../../README.md"), &copy_of_2026(), &[1]);
 }
 
 fn copy_of_2026() -> Solution {
@@ -36,12 +39,17 @@ fn guide_to_many_runs_can_be_followed() {
 
 #[test]
 fn guide_to_searches_can_be_followed() {
-    follow(include_str!("../../docs/students/search.md"), &copy_of_2026(), &[1, 0, 1, 0, 0, 0]);
+    follow(include_str!("../../docs/students/traces.md"), &copy_of_2026(), &[1, 0, 1, 0, 0, 0]);
+}
+
+#[test]
+fn guide_to_the_gate_can_be_followed() {
+    follow(include_str!("../../docs/students/gate.md"), &copy_of_2026(), &[0, 1]);
 }
 
 #[test]
 fn guide_for_students_can_be_followed() {
     let solution = copy_of_2026();
-    let codes_by_section: [&[i32]; 9] = [&[0], &[1], &[0], &[1], &[1, 0, 0], &[1], &[1, 1, 1, 1], &[1], &[0]];
+    let codes_by_section: [&[i32]; 9] = [&[0], &[1], &[0], &[1, 1], &[0], &[1], &[1, 1, 1, 1], &[1], &[0]];
     follow(include_str!("../../docs/students/README.md"), &solution, &codes_by_section.concat());
 }

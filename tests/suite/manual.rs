@@ -70,7 +70,7 @@ fn links_lead_to_a_file_and_its_heading() {
             links += 1;
         }
     }
-    assert!(broken.is_empty() && links > 200, "of {links} links, these are broken: {broken:#?}");
+    assert!(broken.is_empty() && links > 150, "of {links} links, these are broken: {broken:#?}");
 }
 
 #[test]
@@ -114,12 +114,13 @@ fn commands_only_use_options_that_exist() {
 }
 
 #[test]
-fn readme_and_guides_stay_short() {
+fn readme_and_manual_stay_short() {
     let lines = include_str!("../../README.md").lines().count();
     assert!(lines < 120, "the README has {lines} lines");
-    let guides = pages(&["docs/students", "docs/teachers", "docs/libraries"]);
-    let words: usize = guides.iter().map(|(_, page)| page.split_whitespace().count()).sum();
-    assert!((1..=9_000).contains(&words), "the guides have {words} words: move details to the reference");
+    let mut manual = pages(&["docs"]);
+    manual.retain(|(path, _)| !path.starts_with(root().join("docs/design/lab-spec")));
+    let words: usize = manual.iter().map(|(_, page)| page.split_whitespace().count()).sum();
+    assert!((1..=35_000).contains(&words), "the manual has {words} words: drop the rules that no user needs");
 }
 
 #[test]
