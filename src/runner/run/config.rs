@@ -57,7 +57,6 @@ impl RunConfig {
     }
 
     /// Returns a text that changes with everything here that can change a result, apart from the programs.
-    #[cfg(feature = "go")]
     pub(crate) fn settings(&self) -> String {
         let RunConfig {
             factory,
