@@ -35,7 +35,8 @@ pub(super) fn judge(tests: &[TestOutcomes<'_>], false_alarms: f64) -> Judgements
         if !is_clear(test)
             && let Some(need) = need_of(test, tests)
         {
-            judgements.doubts.push(Doubt { test: test.test.clone(), need, runs: (new.runs / 2).max(ALWAYS) });
+            let runs = if fails_alike(test) { 1 } else { (new.runs / 2).max(ALWAYS) };
+            judgements.doubts.push(Doubt { test: test.test.clone(), need, runs });
         }
         let kind = if is_clear(test) { Some(Kind::BrokenTest) } else { kind_of(test, judgements.is_clearly_worse) };
         let Some(kind) = kind else { continue };
@@ -90,6 +91,12 @@ fn kind_of(test: &TestOutcomes<'_>, is_another_clear: bool) -> Option<Kind> {
     is_repaired.then_some(Kind::RepairedTest)
 }
 
+/// Returns whether both versions failed all runs of the test, and the new version had no problem that the old one lacked.
+fn fails_alike(test: &TestOutcomes<'_>) -> bool {
+    let [old, new] = test.failures();
+    old.is_all() && new.is_all() && test.pairs().all(|(old, new)| new.problems.is_subset(&old.problems))
+}
+
 fn need_of(test: &TestOutcomes<'_>, all: &[TestOutcomes<'_>]) -> Option<Need> {
     let [old, new] = test.failures();
     // Such a run has not begun, or has blocked a worker until raftlab gave up.
@@ -104,9 +111,9 @@ fn need_of(test: &TestOutcomes<'_>, all: &[TestOutcomes<'_>]) -> Option<Need> {
         // If the old code has failed several tests of a part and passed none, luck is no explanation.
         let part = Vec::from_iter(all.iter().filter(|other| other.test.part == test.test.part));
         let is_hopeless = new.is_all() && part.len() as u64 >= ALWAYS && !part.iter().any(|other| other.has_worked());
-        // Most tests that fail alike on both sides are unfinished, and their runs are the most expensive ones.
-        let fails_alike = new.is_all() && test.pairs().all(|(old, new)| new.problems.is_subset(&old.problems));
-        return (can_be_bad_luck && !is_hopeless && !fails_alike && !test.test.is_x_test()).then_some(Need::Repetition);
+        // Most tests that fail alike are unfinished and expensive to run, so a second failure of the old code is enough.
+        let is_settled = fails_alike(test) && old.runs > 1;
+        return (can_be_bad_luck && !is_hopeless && !is_settled && !test.test.is_x_test()).then_some(Need::Repetition);
     }
     if new.is_most() && !old.is_most() && new.runs < URGENT_RUNS {
         return Some(Need::SeemsBroken);
