@@ -6,6 +6,7 @@ use colored::Colorize as _;
 
 use super::change;
 use super::parts::name_of;
+use crate::base::OrderBy as _;
 use crate::diagnosis::Problem;
 use crate::gate::{self, Comparison, Judgement, Kind, Reach, Row, TestComparison};
 use crate::lab::TestInfo;
@@ -61,7 +62,8 @@ impl GateChanges<'_> {
         // A broken test usually has new problems and worse figures, too.
         let class = |row: &Row| (row.judgement.is_failed_test(), row.problem.is_some());
         reasons.retain(|(_, row)| class(row) == class(first));
-        // One bug can break several rules, and the same rule in several tests.
+        // One bug can break several rules, and the same rule in several tests. Name it as its report does.
+        reasons.order_by_key(|(_, row)| !counts_lead(row, verdict));
         let mut named = BTreeSet::new();
         let mut is_repeated = |row: &Row| {
             !row.judgement.is_failed_test() && place_of(row, verdict).is_some_and(|place| !named.insert(place))
@@ -204,6 +206,12 @@ fn counts_line(problem: &str, judgement: &Judgement, test: Option<&TestInfo>, ol
     }
     let of = test.map(|test| format!(" of {}", name_of(test))).unwrap_or_default();
     format!("{}, in {runs}{of} ({earlier})", name_of_problem(problem))
+}
+
+/// Returns whether a row counts the symptom with which the report of a problem begins.
+fn counts_lead(row: &Row, verdict: &Verdict<'_>) -> bool {
+    let Some(name) = &row.problem else { return false };
+    verdict.problems.iter().any(|problem| ProblemId::of(&problem.lead().finding).names().contains(name))
 }
 
 /// Returns the place of the problem whose symptom a row counts, unless several problems have that symptom.
