@@ -96,9 +96,9 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
     let mut told = BTreeSet::new();
     notes.retain(|note| !note.is_empty() && told.insert(note.clone()));
     let end = if is_well && is_complete && has_seen_all {
-        "raftlab can read all that is written"
+        "raftlab can read the state of all the code that you have written"
     } else if is_well && is_complete {
-        "raftlab can read what it has seen working; the rules cannot use the variables that it has not seen"
+        "raftlab can read the variables that your code used in these runs; the rules cannot use the other variables yet"
     } else {
         "some tests or rules cannot work; the lines above say why"
     };

@@ -74,7 +74,7 @@ impl Last {
         let Options { subject, lab, rules } = Options::of(&self.campaign)?;
         // With another Raft, the failures would appear to be fixed.
         if args.subject.reference_raft && !subject.reference_raft {
-            return Err(self.refused("it ran without --reference-raft; name the tests instead of --failed"));
+            return Err(self.refused("that campaign ran without --reference-raft; omit --failed, and name the tests"));
         }
         args.subject.reference_raft = subject.reference_raft;
         if args.subject.go.is_none() && !args.subject.reference {
@@ -131,12 +131,15 @@ impl Last {
                 return Err(self.refused(&why));
             }
             if *iteration == 0 {
-                return Err(self.refused("one of them has the seed of another campaign; `raftlab check` repeats it"));
+                return Err(
+                    self.refused("one of its failed runs has the seed of another campaign; `raftlab check` repeats it")
+                );
             }
             if iterations.is_some_and(|iterations| iterations < *iteration) {
                 let path = before.info.path();
-                let why =
-                    format!("iteration {iteration} of {path} failed there; omit --iterations, or use a higher number");
+                let why = format!(
+                    "iteration {iteration} of the test {path} failed in that campaign; omit --iterations, or use a higher number"
+                );
                 return Err(self.refused(&why));
             }
             if slice.has(*iteration) {
@@ -170,7 +173,7 @@ impl Last {
         }
         let before = manifest.failing_rules();
         if before != (Rules { keep_going: false, ..rules }).to_string() {
-            return Err(self.refused(&format!("it used --rules {before}; omit all options for rules")));
+            return Err(self.refused(&format!("that campaign used --rules {before}; omit all options for rules")));
         }
         Ok(())
     }

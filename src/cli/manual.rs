@@ -41,7 +41,7 @@ fn first_sentence(text: &str) -> String {
 fn test_steps_are_up_to_date() {
     let guide = crate::scenario::guide();
     let mut text =
-        "\n## Test steps\n\nWords in brackets are optional. A fault lasts until `heal` or `end`.\n\n".to_owned();
+        "\n## Test steps\n\nWords in brackets are optional. A fault lasts until a later step ends it, such as `heal`, `end` or `connect`.\n\n".to_owned();
     for line in guide.lines().skip_while(|line| !line.starts_with("### ")) {
         text += &if line.starts_with("- ") { first_sentence(line) } else { line.to_owned() };
         text.push('\n');

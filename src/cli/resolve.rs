@@ -135,7 +135,7 @@ pub(super) fn resolve(mut args: TestArgs, driver: Driver, own: Own<'_>) -> Resul
         && let Ok(Some(last)) = Last::find(None)
     {
         suspected = last.suspected(&tests);
-        note = (!suspected.is_empty()).then(|| "what has failed in the last campaign comes first".to_owned());
+        note = (!suspected.is_empty()).then(|| "the failed runs of the last campaign come first".to_owned());
     }
     let skips_later_parts = args.names.is_empty() && args.filter.is_none() && args.lab.labs.is_empty();
     let schedule = Schedule {

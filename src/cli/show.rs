@@ -31,7 +31,9 @@ pub(super) fn run(args: &ShowArgs, color: ColorChoice, own: Own<'_>) -> Result<E
     .map_err(|error| Failed::trouble(format!("cannot read {path}: {error}")))?;
     output::to_stdout(written.and_then(|()| stdout.flush()))?;
     if shown == 0 && lines > 0 {
-        return Err(Failed::nothing(format!("{path} has no such line; without these options it shows {lines}")));
+        return Err(Failed::nothing(format!(
+            "no line of {path} matches these filters; without them, it shows {lines}"
+        )));
     }
     Ok(Exit::Passed)
 }

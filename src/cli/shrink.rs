@@ -51,7 +51,7 @@ pub(super) fn run(args: &mut ShrinkArgs, own: Own<'_>) -> Result<Exit, Failed> {
         let run = play(&test, &config, seed, None, None);
         if let Some(other) = run.outcome.finding().filter(|other| other.rule != problem.finding.rule) {
             return Err(Failed::usage(format!(
-                "cannot shrink this problem, because its run ends with another one ({}); fix that first",
+                "cannot shrink this problem, because its run ends with another problem ({}); fix that first",
                 other.rule
             )));
         }
@@ -146,8 +146,10 @@ fn savings(original: &Test, test: &Test) -> String {
 fn reason(obstacle: Option<&Obstacle>) -> String {
     match obstacle {
         Some(Obstacle::Sharded) => "test steps cannot use its second shard controller".to_owned(),
-        Some(Obstacle::Check) => "no test step repeats the check that failed".to_owned(),
-        Some(Obstacle::Unfair(step)) => format!("correct code might fail the test step `{step}` in a smaller one"),
+        Some(Obstacle::Check) => "no test step can express the assertion that failed".to_owned(),
+        Some(Obstacle::Unfair(step)) => {
+            format!("in a smaller test, correct code might also fail the test step `{step}`")
+        }
         Some(Obstacle::Other) => "no smaller test has shown the same bug".to_owned(),
         None => "there was not enough time to repeat it with test steps".to_owned(),
     }

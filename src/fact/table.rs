@@ -468,7 +468,7 @@ facts! {
     OnlyEarlierTermThere {}
         => "the leader has only an entry of an earlier term there (§5.4.2)";
     OnlyMinorityCanHaveIt {}
-        => "only two of five servers can have it";
+        => "only two of five servers can have that entry";
     OtherCommandApplied { command: String, index: Index, expected: String }
         => "{command} was applied at index {index}; expected {expected}";
     NoLaterLeader { term: Term, looks: usize }
@@ -543,7 +543,7 @@ facts! {
     TooSlow { operations: usize, time: Duration, allowed: Duration }
         => "{operations} operations took {time:?}, but {allowed:?} is the maximum";
     SnapshotTooLarge { bytes: usize, allowed: usize }
-        => "a server has saved a snapshot of {bytes} bytes; {allowed} are enough for one short value";
+        => "a server has saved a snapshot of {bytes} bytes; the test only stores one short value, and allows {allowed}";
     SnapshotUnwanted { bytes: usize }
         => "a server has saved a snapshot of {bytes} bytes, but there must be none";
     StateTooLarge { bytes: usize, allowed: usize }
@@ -612,7 +612,7 @@ facts! {
     CountsDiffer { counts: Vec<u64>, expected: u64, servers: usize }
         => "the servers have the counts {counts:?}, but {servers} of them should have {expected}";
     HeapGrew { bytes: u64, allowed: u64 }
-        => "the live heap grew by {bytes} bytes, but {allowed} are the maximum";
+        => "the live heap grew by {bytes} bytes, but at most {allowed} are allowed";
     NotEndedInTime { what: String, time: Duration }
         => "{what} has not ended within {time:?}";
     EndedTooEarly { what: String }
@@ -622,7 +622,7 @@ facts! {
     SnapshotsGrew { before: usize, after: usize, allowed: usize }
         => "the snapshots had {before} bytes before the shards moved, and {after} afterwards, but may only grow by {allowed}";
     TooFewReads { reads: usize, least: usize }
-        => "only {reads} reads of shards that stay have ended, but {least} are the minimum";
+        => "only {reads} reads of shards that do not move have returned; at least {least} are required";
     NoOrderOfRequests {}
         => "no order of the requests explains the configurations";
     RequestToController {
@@ -639,15 +639,15 @@ facts! {
     ServedShard { server: Incarnation, gid: u64, shard: usize, since: Instant }
         => "{server} of group {gid} serves shard {shard} since {since}";
     AwaitedShard { server: Incarnation, gid: u64, shard: usize, since: Instant }
-        => "{server} of group {gid} awaits the data of shard {shard} since {since}, although all servers are up";
+        => "{server} of group {gid} has waited for the data of shard {shard} since {since}, although all servers are up";
     KeptShard { server: Incarnation, gid: u64, shard: usize, since: Instant }
-        => "{server} of group {gid} has the data of shard {shard}, which it does not serve since {since}; another group \
+        => "{server} of group {gid} has the data of shard {shard}, which it stopped serving at {since}; another group \
             serves it";
     KeysServed { keys: Vec<usize>, expected: usize }
         => "one of two groups is down, and the keys {keys:?} were read; {expected} keys belong to the other group";
     ShardsNotDeleted { bytes: usize, allowed: usize }
-        => "all servers together have saved {bytes} bytes; {allowed} are enough if groups delete shards that they gave \
-            away";
+        => "all servers together have saved {bytes} bytes; the test allows {allowed}, because groups must delete the \
+            shards that they gave away";
     ShardNotServed { key: usize, time: Duration }
         => "key {key} could not be read and written within {time:?}, although its group has its shard";
 
@@ -682,7 +682,7 @@ facts! {
     MoreLeftOut { count: usize }
         => "and {count} more";
     ServersDeadlocked { servers: Vec<Incarnation> }
-        => "every {task} of {} waits for another one: none is ready, sleeps, or waits for a reply, and no timer runs \
+        => "every {task} of {} is blocked: none is ready, sleeps, or waits for a reply, and no timer runs \
             that could start an election", words::list(servers);
     Blocked { server: Incarnation, task: String, place: String }
         => "{server}: {task} at {place}";
@@ -829,7 +829,7 @@ facts! {
     StateNeverShrank { first_size: usize, size: usize }
         => "the saved state has never become smaller, and has grown from {first_size} to {size} bytes";
     SendsSnapshotSince { term: Term, index: Index, since: Instant }
-        => "the leader of term {term} has sent the snapshot through index {index} since {since}";
+        => "the leader of term {term} has been sending the snapshot through index {index} since {since}";
     SnapshotAnswers { answers: usize, at: Instant }
         => "the follower has answered it {answers} times, last at {at}";
     LeftTermOfCall { server: Incarnation, term: Term, at: Instant }

@@ -141,9 +141,10 @@ impl<'a> Description<'a> {
             return None;
         }
         if self.diagnosis.search == Search::GivenUp {
-            return Some("the search for the cause was given up; `replay` searches again".to_owned());
+            return Some("raftlab stopped looking for the cause; `replay` looks again".to_owned());
         }
-        let lines = if locations.is_empty() { "" } else { "; the code above took part, but may be correct" };
+        let lines =
+            if locations.is_empty() { "" } else { "; the code above was involved in the failure, but may be correct" };
         Some(format!("the cause is unknown{lines}"))
     }
 
@@ -210,7 +211,7 @@ impl<'a> Description<'a> {
         }
         let Diagnosis { search, last_steps, .. } = self.diagnosis;
         let reason = match search {
-            Search::GivenUp => "not found, because the search was given up; the command below searches again",
+            Search::GivenUp => "not found, because raftlab stopped looking; the command below looks again",
             Search::OtherRun => "not found, because the run was different when it was repeated",
             Search::Complete if last_steps.is_empty() => return,
             Search::Complete => "no statement is known to be wrong; these were the last steps",
@@ -328,6 +329,6 @@ mod tests {
         let says =
             |search| Description::of(&result, &finding, &Diagnosis { search, ..Diagnosis::UNKNOWN }).unknown_cause();
         assert_eq!(says(Search::Complete).as_deref(), Some("the cause is unknown"));
-        assert!(says(Search::GivenUp).is_some_and(|text| text.starts_with("the search for the cause was given up")));
+        assert!(says(Search::GivenUp).is_some_and(|text| text.starts_with("raftlab stopped looking for the cause")));
     }
 }

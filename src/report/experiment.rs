@@ -9,11 +9,11 @@ pub(crate) fn experiment_text(own: &TestSummary, reference: &TestSummary, replay
     let meaning = if reference.checks_failed() > 0 {
         "look at your service: it has a bug, or relies on something that only your Raft does"
     } else if reference.cut_short > 0 {
-        "this does not tell where the bug is"
+        "this result does not show whether the bug is in your Raft or your service"
     } else if reference.failed() > 0 {
         "a pass proves little, because the timing differs; there is still an error with that Raft, so fix it first"
     } else if own.played - own.checks_met < 2 {
-        "one failure does not tell where the bug is, because the timing differs; run this test more often"
+        "one failure does not show where the bug is, because the timing differs; run this test more often"
     } else {
         "this points to your Raft, but is no proof: the timing differs, which can hide a bug in the service"
     };

@@ -23,7 +23,7 @@ pub(super) fn explanation_text(
         let _ = writeln!(
             text,
             "  {} when repeated, this run was different and ended as {outcome}: something other than the seed \
-             affects it (--check-determinism tells more). The following is about the second time",
+             affects it (--check-determinism tells more). The rest of this report describes the repeated run",
             "note".yellow().bold()
         );
     }

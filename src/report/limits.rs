@@ -48,7 +48,9 @@ pub(super) fn limits(summary: &Summary, chosen: RuleSet) -> Vec<Limit> {
     let longest = summary.worst.election.map(|worst| worst.value / 1000);
     let limited = summary.measured.limited_election_us.map(|micros| micros / 1000);
     if lines.is_empty() && limited.is_some() {
-        let line = format!("heartbeats per second: unknown, because none was recognised; limit {HEARTBEAT_BOUND}");
+        let line = format!(
+            "heartbeats per second: unknown, because raftlab recognised no heartbeat in these runs; limit {HEARTBEAT_BOUND}"
+        );
         lines.push(Limit { line, worst_runs: vec![] });
     }
     let mut parts = Vec::new();

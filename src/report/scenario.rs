@@ -54,7 +54,7 @@ pub(crate) fn fewer_faults_file(FewerFaults { test, seed, run }: &FewerFaults, o
     let kinds: Vec<&str> = kinds.into_iter().map(FaultKind::name).collect();
     let _ = writeln!(text, "without = {kinds:?}  # the failure does not need these faults");
     if let Some(window) = window {
-        let _ = writeln!(text, "faults_ms = {window:?}  # the others only begin between these times");
+        let _ = writeln!(text, "faults_ms = {window:?}  # the remaining faults only begin between these times");
     }
     let variants: Vec<&str> = Variant::names_in(&test.parameters).collect();
     let _ = writeln!(text, "variants = {variants:?}  # settings of the original test");

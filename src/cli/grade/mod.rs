@@ -69,12 +69,13 @@ fn exit(grades: &[Grade], ending: Ending, lost_something: bool) -> Exit {
 
 /// `raftlab merge` for grades.
 pub(super) fn merge(args: &MergeArgs) -> Result<Exit, Failed> {
-    let out = args
-        .out
-        .as_deref()
-        .ok_or_else(|| Failed::usage("these are grades; name a directory for the whole class with --out"))?;
+    let out = args.out.as_deref().ok_or_else(|| {
+        Failed::usage("these directories contain grades; name a directory for the whole class with --out")
+    })?;
     if args.message_format == MessageFormat::Json {
-        return Err(Failed::usage("these are grades, whose JSON is the file grades.json; leave out --message-format"));
+        return Err(Failed::usage(
+            "these directories contain grades, whose JSON is in grades.json; leave out --message-format",
+        ));
     }
     crate::workflow::grading::merge::merge(&args.folders, out)
 }

@@ -35,7 +35,7 @@ pub(super) fn check_fields(fields: &[FieldPath], record: &Record, scope: &str) -
         // Of several structs, the one in which the path leads furthest is meant.
         let Some((name, _)) = unknown.iter().max_by_key(|(name, _)| text.rfind(name)) else {
             return Err(Failed::usage(format!(
-                "`{text}` never exists {scope}. An index or a key must be a number or a text; without one, you see all elements"
+                "`{text}` never exists {scope}. An index or a key must be a number or a text; omit it to see all elements"
             )));
         };
         let mut fields =

@@ -184,7 +184,10 @@ fn of_message(
     let (selection, hint) = if shows_sender {
         (record.sender_of(number), flight.at_receiver.is_empty().then(|| format!("{message} never arrived")))
     } else {
-        (record.handler_of(number), Some("--sender shows who sent it, and what became of the reply".to_owned()))
+        (
+            record.handler_of(number),
+            Some("--sender shows the code that sent this message and handled its reply".to_owned()),
+        )
     };
     if selection.turns.is_empty() {
         return Ok(format!("raftlab has recorded no statement of yours for {message}\n"));

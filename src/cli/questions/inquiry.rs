@@ -145,7 +145,7 @@ impl<'a> Inquiry<'a> {
             output::say(&format!("recording has not changed the run (digest {digest})"));
         } else {
             let (cause, advice) = if has_expressions {
-                ("an expression or its recording", "; use one that changes nothing and takes no lock")
+                ("an expression or its recording", "; use an expression that changes nothing and takes no lock")
             } else {
                 ("recording the statements", "")
             };

@@ -249,7 +249,7 @@ impl Answer<'_> {
         let which = match (problems.len(), has_report) {
             (1, true) => " Its report is above.",
             (1, false) => "",
-            _ if self.new_problem.is_some() => " The search has ended at this one, reported above:",
+            _ if self.new_problem.is_some() => " The search stopped at this problem, which is reported above:",
             (_, true) => " The most important one, reported above:",
             (_, false) => " The most important one:",
         };

@@ -64,7 +64,7 @@ impl<'a> Feedback<'a> {
     /// Returns the feedback on a test, as plain text. `net` is its score after the deductions.
     pub(super) fn of_test(&mut self, test: &TestSummary, mark: &Mark, net: Points) -> String {
         let less = if net != mark.score && self.is_adjusted {
-            format!(" With its share of the submission's deductions and adjustment, that is {net}.")
+            format!(" After this test's share of the deductions and the adjustment, it earns {net}.")
         } else if net < mark.score {
             format!(" After the submission's deductions, that is {net}.")
         } else {

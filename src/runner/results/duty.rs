@@ -181,7 +181,7 @@ duties! {
     "AppendEntries" {
         RestartTimer "restart the timer": row("A request of the current leader restarts the election timer.", "Figure 2")
             .rules(&["timer rule"]).mistake("timer-not-reset-by-append");
-        LetTimerRun "let the timer run": row("Only the current leader, a granted vote and an election restart the election timer.", "Figure 2")
+        LetTimerRun "let the timer run": row("A server only restarts its election timer when it hears from the current leader, grants a vote, or starts an election.", "Figure 2")
             .rules(&["timer rule"]);
         CheckPreviousEntry "check the previous entry": row("A follower refuses entries if it lacks the one before them.", "Figure 2")
             .rules(&["reply truth"]).warns(Log);

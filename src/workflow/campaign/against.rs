@@ -65,7 +65,11 @@ impl OldCode {
             let checkout = check_out(&revision, folder)?;
             match OldProgram::build(&revision, &checkout, crate_files, plan, wanted)? {
                 Built::Ready(program, tests) => {
-                    let reason = if start.is_some() { "" } else { ", the last commit with other code that compiles" };
+                    let reason = if start.is_some() {
+                        ""
+                    } else {
+                        ", the most recent commit that has different code and compiles"
+                    };
                     plan.output.say(&format!("comparing with {revision} {title:?}{reason}"));
                     return Ok(Some(OldCode { revision, program, tests, checkout }));
                 }

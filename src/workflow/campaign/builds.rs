@@ -192,7 +192,7 @@ impl Builds {
         let Loaded { digest, missing, names, .. } = prepared.load(&self.programs, &mut |note| self.tell(note))?;
         self.programs.learn_names(target, &names);
         if !missing.is_empty() {
-            let advice = "rules that need these are disabled, and `raftlab doctor` says why";
+            let advice = "the rules that need this information are disabled, and `raftlab doctor` says why";
             self.tell(format!("not recognised: {}; {advice}", missing.join(", ")));
         }
         Ok(digest)

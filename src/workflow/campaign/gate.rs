@@ -229,7 +229,7 @@ impl Gate {
         // A crate can also depend on other files.
         self.has_same_code &= comparison.identical() == comparison.pairs();
         if self.has_same_code {
-            comparison.remarks.push(format!("{name} has the same code, so it has the same runs"));
+            comparison.remarks.push(format!("{name} has the same code as yours, so both versions give the same runs"));
         }
         self.has_same_code |= baseline.program.has_code_of(&played.program);
         self.examples.mark_regressions(&comparison, summary);
@@ -256,12 +256,15 @@ fn save(played: &Detailed, path: &Path) -> Result<(), Failed> {
     played.write(path).map_err(|error| Failed::trouble(format!("cannot save the baseline: {error}")))?;
     let known = Vec::from_iter(played.program.known_problems.iter().map(String::as_str));
     if !known.is_empty() {
-        output::note(&format!("the baseline names the known problems of this program: {}", known.join(", ")));
+        output::note(&format!(
+            "the baseline also records the known problems from your problem history: {}",
+            known.join(", ")
+        ));
     }
     let failed = played.baseline.failed();
     if failed > 0 {
         output::warning(&format!(
-            "{failed} runs of the baseline failed: with --allow-known, later campaigns can also fail them"
+            "{failed} runs of the baseline failed: with --allow-known, these failures will not count as regressions"
         ));
     }
     Ok(())

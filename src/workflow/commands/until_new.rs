@@ -15,7 +15,7 @@ pub(super) fn opening(tracker: &Tracker, plan: &Plan) -> String {
     let known = tracker.known_errors(plan.selection.rules.strict);
     let errors: Vec<String> = known.map(|entry| full_name(&entry.name, &terms)).collect();
     if errors.is_empty() {
-        return "no error of this solution is known, so the search ends at the first one".to_owned();
+        return "your problem history lists no error, so --until-new stops at the first error".to_owned();
     }
     let text = format!("going past {}: {}", count(errors.len() as u64, "known problem"), first_names(errors, NAMED));
     wrap(&text, terminal_width(), 2)

@@ -187,16 +187,16 @@ fn commit_of(revision: &str, top: &Path) -> Option<String> {
 
 fn why_missing(revision: &str, top: &Path) -> String {
     if commit_of(&format!("origin/{revision}"), top).is_some() {
-        return format!("this clone has no such branch of its own; use `--against origin/{revision}`");
+        return format!("this clone has no local branch of that name; use `--against origin/{revision}`");
     }
     if revision == "main" && commit_of("master", top).is_some() {
-        return "the repository has no such revision; use `--against master`, or let `raftlab gate` choose one"
+        return "the repository has no such revision; use `--against master`, or let `raftlab gate` choose a commit"
             .to_owned();
     }
     if is_shallow(top) {
         return format!("this is a shallow clone, and it lacks that revision. {DEEPEN}");
     }
-    "the repository has no such revision. `git log --oneline --all` lists them, and `raftlab gate` chooses one"
+    "the repository has no such revision. `git log --oneline --all` lists them, and `raftlab gate` chooses a commit by itself"
         .to_owned()
 }
 

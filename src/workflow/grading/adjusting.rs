@@ -25,7 +25,7 @@ pub(super) fn request(args: &GradeArgs) -> Result<Option<Request>, Failed> {
         (Some("none" | "0"), _) => return Ok(Some(None)),
         (Some(text), _) => text.parse().map_err(|error| {
             Failed::usage(format!(
-                "--adjust {text}: {error}. `--adjust none` removes it, and --set-score names the score"
+                "--adjust {text}: {error}. To remove all adjustments, use `--adjust none`. To set the score directly, use --set-score"
             ))
         })?,
         (None, Some(text)) => Change::Set(
@@ -107,7 +107,9 @@ fn repeated(
         return Ok(Some(scaled));
     }
     if grade.repeats_hand_in || is_scaled && args.keep_decisions {
-        output::say(&format!("{name} keeps your later decision about the adjustment. Add {CHANGE} to undo it."));
+        output::say(&format!(
+            "the adjustment of {name} stays as you last set it. Add {CHANGE} to apply this command anyway."
+        ));
         return Ok(Some(grade.current.clone()));
     }
     if is_scaled {

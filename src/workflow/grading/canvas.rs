@@ -57,7 +57,7 @@ pub(super) fn warning(class: &ClassFile) -> Option<String> {
 
     // The import asks which assignment an unknown column means.
     let problem = format!(
-        "the roster has no assignment `{title}`. If you import these {max} points into another one, Canvas does not scale them."
+        "the roster has no assignment `{title}`. If you import these {max} points into another assignment, Canvas does not scale them."
     );
     if class.assignment.is_none()
         && let Some(column) = column_of_class(class)

@@ -179,7 +179,7 @@ pub(super) fn rescore(grade: &mut Grade, folder: &Path, terms: &ClassTerms) -> R
 fn check_short_runs(grade: &Grade, folder: &Path, policy: &Policy) -> Result<(), Failed> {
     let earlier = "has been graded by an earlier release, which ended a run at its first error";
     if !grade.can_be_scored_by(policy) {
-        let remedy = "so its runs do not tell the score under this policy; name its submission, too";
+        let remedy = "so its stored runs cannot give a score under this policy; name its submission, too";
         return Err(Failed::usage(format!("{} {earlier}, {remedy}", folder.display())));
     }
     if grade.has_short_runs()

@@ -300,7 +300,7 @@ impl Files {
             (book.identify(&self.roster), "not in the roster, or not clearly"),
             (
                 book.doubled(),
-                "of the same student, so not in canvas.csv until you move the directories of the outdated submissions away",
+                "these grades belong to the same student, so canvas.csv omits them until you move the outdated grade's directory out of --out",
             ),
         ];
         for (names, what) in lists.into_iter().filter(|(names, _)| !names.is_empty()) {

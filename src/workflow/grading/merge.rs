@@ -42,7 +42,10 @@ pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {
         .iter()
         .find(|folder| folder.canonicalize().is_ok_and(|whole| out.canonicalize().is_ok_and(|out| out == whole)))
     {
-        return Err(Failed::usage(format!("{} cannot be a part and the whole; choose another --out", both.display())));
+        return Err(Failed::usage(format!(
+            "{} cannot be both an input and the output of merge; choose another --out",
+            both.display()
+        )));
     }
     // A slice that never started has no folder. The other slices know its submissions.
     let (present, absent): (Vec<_>, Vec<_>) = folders.iter().partition(|folder| ClassFolder::is_one(folder));

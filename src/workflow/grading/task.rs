@@ -81,8 +81,9 @@ fn compile() -> Result<ExitCode, Failed> {
 fn own_tester(solution: &Solution, part: LabKind) -> Option<String> {
     let mut names = changed_tests(solution, part);
     names.retain(|name| !Job::is_changed_by_staff(name));
-    (!names.is_empty())
-        .then(|| format!("has tests or a tester that raftlab does not run, as they are not MIT's: {}", named(&names)))
+    (!names.is_empty()).then(|| {
+        format!("has tests or a tester that raftlab does not run, because they are not MIT's: {}", named(&names))
+    })
 }
 
 /// Returns the names of the tests and of the tester's functions that are not MIT's.

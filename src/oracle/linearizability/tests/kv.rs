@@ -203,7 +203,7 @@ fn appends_in_an_impossible_order() {
 fn reads_show_appends_in_different_orders() {
     let story = Story::new().append(0, 1, 9, "a").append(1, 1, 9, "b").get(2, 10, 11, "ab").get(3, 10, 11, "ba");
     let told = story.illegal(ContradictionKind::Reordered, 11, &[2, 3]);
-    assert_eq!(sentences(&told.evidence)[2], "from byte 0 on, one has \"ab\" and the other \"ba\"");
+    assert_eq!(sentences(&told.evidence)[2], "from byte 0 on, one value has \"ab\" and the other has \"ba\"");
 }
 
 #[test]
@@ -213,7 +213,7 @@ fn reads_each_miss_the_other_append() {
     assert!(sentences(&told.evidence)[0].contains("got \"a\", without C1's Append(4, \"b\")"), "{told:?}");
     let story = Story::new().lost_append(0, 1, "a").lost_append(1, 1, "b").get(2, 10, 11, "a").get(3, 10, 11, "b");
     let told = story.illegal(ContradictionKind::Diverged, 11, &[2, 3]);
-    assert_eq!(sentences(&told.evidence)[2], "from byte 0 on, one has \"a\" and the other \"b\"");
+    assert_eq!(sentences(&told.evidence)[2], "from byte 0 on, one value has \"a\" and the other has \"b\"");
 }
 
 #[test]

@@ -154,7 +154,7 @@ impl TimerRule {
 impl Oracle for TimerRule {
     const RULES: &'static [Rule] = &[Rule {
         name: RULE,
-        says: "A message from the current leader, a granted vote and an election restart the election timer. Nothing else does.",
+        says: "A server only restarts its election timer when it hears from the current leader, grants a vote, or starts an election.",
         source: "Raft paper, Figure 2",
         needs: Needs::Inspection,
         severity: Severity::Advice,

@@ -155,7 +155,7 @@ mod tests {
         history.at(10).apply(0, 1, 11).at(20).apply(0, 3, 13);
         let violation = history.illegal(20, &[0]);
         assert_says(&violation, "S0.1 applied index 1 at 000.010000");
-        assert_says(&violation, "S0.1 applied 13 at index 3 at 000.020000, index 2 was next");
+        assert_says(&violation, "S0.1 applied 13 at index 3 at 000.020000, but index 2 was next");
     }
 
     #[test]

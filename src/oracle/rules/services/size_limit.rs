@@ -216,7 +216,7 @@ mod tests {
         let mut history = own_service(Some(10));
         apply_all(&mut history, 1..=12);
         history.take_snapshot(0, 1, b"one").at(1_000).save_bytes(0, 99);
-        assert_says(&history.illegal(1_000, &[0]), "since index 2, 88 bytes");
+        assert_says(&history.illegal(1_000, &[0]), "(88 bytes) since index 2");
     }
 
     #[test]

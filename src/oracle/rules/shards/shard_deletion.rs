@@ -67,7 +67,7 @@ mod tests {
         let mut history = History::new(ShardDeletion, 6);
         history.at(1_000).shards(0, 100, 5, "K").shards(3, 101, 5, "S");
         let violation = history.at(11_000).save(0).illegal(11_000, &[0]);
-        assert_says(&violation, "S0.1 of group 100 has the data of shard 0, which it does not serve since 001.000000");
+        assert_says(&violation, "S0.1 of group 100 has the data of shard 0, which it stopped serving at 001.000000");
     }
 
     #[test]

@@ -59,6 +59,6 @@ mod tests {
     fn missing_shard_data_is_reported() {
         let mut history = History::new(ShardProgress, 6);
         let violation = history.at(1_000).shards(0, 100, 5, "AW").at(11_000).save(0).illegal(11_000, &[0]);
-        assert_says(&violation, "S0.1 of group 100 awaits the data of shard 1 since 001.000000");
+        assert_says(&violation, "S0.1 of group 100 has waited for the data of shard 1 since 001.000000");
     }
 }

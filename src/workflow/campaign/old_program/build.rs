@@ -95,8 +95,9 @@ fn build_go(revision: &str, checkout: &Checkout, plan: &Plan, wanted: Wanted) ->
     let Some(mut subject) = plan.subject.version_in(&checkout.folder) else { return Ok(Built::Useless(NO_SOLUTION)) };
     if let Some(test) = plan.selection.not_started.iter().find(|test| subject.has_code_for(test)) {
         let part = &test.info.part;
-        let message =
-            format!("{revision} has code for {part}, but that is gone now. Restore it, or name only the other parts");
+        let message = format!(
+            "{revision} has code for {part}, but your version does not. Restore that code, or pass only the other parts to `raftlab gate`"
+        );
         return Err(Failed { exit: Exit::Failed, message });
     }
     let mut started = Vec::from_iter(plan.selection.tests.iter().map(|planned| planned.test.clone()));
