@@ -49,7 +49,10 @@ impl OwnRaft<'_> {
 
         self.edit(self.print);
         let compared = shell(&format!("{gate} --message-format json"));
-        compared.says(0, &["the last commit with other code", "The gate passes.", "Your change touches 1 function"]);
+        compared.says(
+            0,
+            &["the most recent commit that has different code", "The gate passes.", "Your change touches 1 function"],
+        );
         assert!(
             Regex::new(r"4\s+of\s+4\s+runs\s+executed\s+it\.").unwrap().is_match(&compared.stderr),
             "{}",

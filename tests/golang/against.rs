@@ -47,7 +47,7 @@ fn old_problem_passes_and_a_new_one_fails() {
     longer.says(0, &["1 error remains", "both campaigns tested the same program"]);
     solution
         .line(&format!("{TEST} --save-baseline known.json"))
-        .says(0, &["known problems of this program: panic in Make"]);
+        .says(0, &["known problems from your problem history: panic in Make"]);
 
     // The panic is as rare as before, but in other runs.
     let solution = solution.with("raft/raft.go", "Intn(30) == 0", "Intn(30) == 29");
@@ -150,7 +150,7 @@ fn new_lab_passes_with_its_errors_and_a_lost_one_fails() {
     solution.line(line).says(0, &["1 error remains", "Not seen in its test before, but no regression"]);
     assert_eq!(solution.0.shell("grep -c 'no regression;' r.xml").text(), "1\n");
     solution.0.shell(&format!("{COMMIT} && rm -r src/kvraft")).says(0, &[]);
-    solution.line(line).says(1, &["has code for 4A, but that is gone"]);
+    solution.line(line).says(1, &["has code for 4A, but your version does not"]);
 }
 
 #[test]

@@ -107,5 +107,5 @@ fn variable_that_the_calibration_has_not_seen_stays_unknown() {
     solution.test("basic-agree").says(1, &["servers have entry 1, but does not apply it"]);
     let doctor = solution.run(&["doctor"]).text().to_owned();
     assert!(doctor.contains("not seen: in a short run, no command is applied"), "{doctor}");
-    assert!(doctor.contains("raftlab can read what it has seen working"), "{doctor}");
+    assert!(doctor.contains("raftlab can read the variables that your code used"), "{doctor}");
 }

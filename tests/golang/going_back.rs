@@ -78,7 +78,7 @@ fn problem_of_a_search_is_repeated_and_stays_open_until_it_is_confirmed() {
     solution.run(&["test", TEST, "-n", "40", "--seed", "7"]).says(1, &["rare"]);
     let repeated = solution.run(&["check", TEST, "--fail-fast", "-j", "1"]);
     repeated.says(1, &["with the seed of an earlier campaign", "fails 1 of 1 run"]);
-    solution.run(&["test", "--failed"]).says(2, &["one of them has the seed of another campaign"]);
+    solution.run(&["test", "--failed"]).says(2, &["one of its failed runs has the seed of another campaign"]);
 
     let solution = solution.with("raft/raft.go", "panic(\"rare\")", "");
     let command = format!("check {TEST} --confirm");

@@ -88,6 +88,6 @@ fn run_that_takes_far_longer_than_usual_is_put_off_and_still_gets_its_verdict() 
     go rf.apply()";
     let solution = Solution::new().with("raft/raft.go", "go rf.apply()", computes);
     let ended = solution.run(&["check", "3A/initial-election", "3A/many-elections", "-n", "1", "--rules", "none"]);
-    ended.says(0, &["put off 3A/many-elections, because a run takes far longer than usual", "2 of 2 tests pass"]);
-    assert!(!ended.stderr.contains("put off 3A/initial-election"), "{}", ended.stderr);
+    ended.says(0, &["postponed 3A/many-elections, because a run takes far longer than usual", "2 of 2 tests pass"]);
+    assert!(!ended.stderr.contains("postponed 3A/initial-election"), "{}", ended.stderr);
 }

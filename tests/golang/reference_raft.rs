@@ -23,7 +23,7 @@ fn mistake_in_service_stays_and_results_are_kept_apart() {
         assert!(!tested.stderr.contains(text), "{text} in {}", tested.stderr);
     }
     solution.run(&["compare", "own", "other"]).says(2, &["--reference-raft is off in own and on in other"]);
-    solution.run(&["test", "--failed=own", FLAG]).says(2, &["it ran without --reference-raft"]);
+    solution.run(&["test", "--failed=own", FLAG]).says(2, &["that campaign ran without --reference-raft"]);
     solution.run(&["test", "3A", FLAG]).says(2, &["tests Raft alone"]);
 }
 

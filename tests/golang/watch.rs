@@ -16,7 +16,7 @@ fn search_begins_with_the_last_failure_and_explains_at_once() {
     first.says(1, &[]);
     assert_eq!(first.stderr.matches("--> raft/replication.go:").count(), 2, "{}", first.stderr);
     let second = solution.run(&search);
-    second.says(1, &["what has failed in the last campaign comes first"]);
+    second.says(1, &["the failed runs of the last campaign come first"]);
     assert!(order(&second).len() == 1 && order(&first).contains(&order(&second)[0]), "{}", second.stderr);
 }
 

@@ -161,7 +161,7 @@ fn repeated_adjustment_says_what_it_keeps() {
     grade(first).says(0, &["moekim keeps this adjustment as a share of its earlier maximum"]);
     grade("--student moekim --set-score 4 --reason appeal").says(0, &[]);
     grade(first).says(2, &["when the maximum was not 5 points"]);
-    grade(&format!("{first} --keep-decisions")).says(0, &["moekim keeps your later decision"]);
+    grade(&format!("{first} --keep-decisions")).says(0, &["the adjustment of moekim stays as you last set it"]);
     assert_eq!(score(&school, "moekim"), "4/5");
     grade(&format!("{first} --change-decisions")).says(0, &["was 4, now 3"]);
 }

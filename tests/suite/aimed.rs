@@ -6,7 +6,7 @@ use crate::common::{Bench, slowdowns};
 fn campaign_reaches_all_pairs() {
     let ended =
         Bench::new().run(&["test", "2X/aimed-snapshots", "-n", "10", "--strict", "--verbose", "--traces", "none"]);
-    ended.says(0, &["aimed faults: 42 of 42 pairs reached"]);
+    ended.says(0, &["targeted faults: 42 of 42 pairs reached"]);
 }
 
 #[test]
@@ -39,7 +39,9 @@ fn aimed_run_shrinks_to_plain_steps() {
 fn situations_that_never_arose_are_named() {
     let bench = Bench::new();
     bench.write("short.toml", "[[test]]\nname = 'short'\nservers = 3\nsteps = 'aim faults for 1 s'\n");
-    bench.run(&["test", "short.toml", "-n", "1", "-v"]).says(0, &["aimed situations: 1 of 5 arose", "never arose: "]);
+    bench
+        .run(&["test", "short.toml", "-n", "1", "-v"])
+        .says(0, &["targeted situations: 1 of 5 arose", "never arose: "]);
 }
 
 #[test]
@@ -53,6 +55,6 @@ fn directed_tests_record_their_aims() {
     ];
     for test in tests {
         let ended = Bench::new().run(&["test", test, "-n", "2", "-v", "--traces", "none"]);
-        ended.says(0, &["aimed situations: 1 of 1 arose"]);
+        ended.says(0, &["targeted situations: 1 of 1 arose"]);
     }
 }

@@ -24,7 +24,7 @@ fn course_comes_first_and_the_answers_last() {
          course tests: 2 of 2 passed · other tests: 1 of 1 passed\n\
          heartbeats per second: at worst 10, limit 10\n\
          re-election: at worst MS ms, limit 5000 ms\n\n\
-         No errors found. Each test had at least 100 runs, which cannot rule out a rare\nbug.\n\n\
+         No errors found. Each test had at least 100 runs, which cannot rule out a rare\n  bug.\n\n\
          To search longer: {} test {} --until-new --seed random\n\
          raftlab tested the reference, which is its built-in solution, and not your code.\n",
         env!("CARGO_BIN_EXE_raftlab"),

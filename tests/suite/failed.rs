@@ -119,8 +119,11 @@ fn incompatible_options_are_rejected_before_the_first_run() {
     };
     let first = "cannot repeat the failures in out first";
     refused(&["--failed=out", "--seed", "78"], &[first, "its seed is 0x000000000000004d, not 0x000000000000004e"]);
-    refused(&["--failed=out", "--rules", "all"], &[first, "it used --rules none"]);
-    refused(&["--failed=out", "-n", "2"], &[first, "iteration 3 of 2C/persist1 failed there", "--iterations"]);
+    refused(&["--failed=out", "--rules", "all"], &[first, "that campaign used --rules none"]);
+    refused(
+        &["--failed=out", "-n", "2"],
+        &[first, "iteration 3 of the test 2C/persist1 failed in that campaign", "--iterations"],
+    );
     refused(&["--failed=nowhere"], &["nowhere contains no campaign"]);
     refused(&["--failed=out", "--resume"], &["cannot be used with"]);
 }

@@ -114,7 +114,12 @@ fn duplicate_write_is_caught() {
 fn read_without_a_majority_is_caught() {
     let (service, test) = ("kv-reads-its-own-state", "3A/kv-one-partition");
     breaks(Wrong { service, test, rule: "stale read", evidence: "returned a stale value" });
-    fails(Wrong { service, test, rule: "no progress", evidence: "a Get ended in a minority" });
+    fails(Wrong {
+        service,
+        test,
+        rule: "no progress",
+        evidence: "a Get returned although its client could only reach the minority",
+    });
     let test = "3A/kv-unreliable";
     breaks_beside_own_value(Wrong { service, test, rule: "stale read", evidence: "without C3's Append(4, " });
     fails(Wrong { service, test, rule: "own value", evidence: "it read nothing and had written" });
@@ -145,7 +150,7 @@ fn service_without_snapshots_is_caught() {
 #[test]
 fn large_and_unrequested_snapshots_are_caught() {
     let (service, test) = ("kv-pads-snapshots", "3B/kv-snapshot-size");
-    fails(Wrong { service, test, rule: "snapshot size", evidence: "500 are enough" });
+    fails(Wrong { service, test, rule: "snapshot size", evidence: "and allows 500" });
     let (service, test) = ("kv-always-snapshots", "3A/kv-basic");
     is_broken_by(&["S2"], Wrong { service, test, rule: "size limit", evidence: "there must be none" });
     fails(Wrong { service, test, rule: "no snapshot", evidence: "but there must be none" });

@@ -203,7 +203,7 @@ course tests: 0/2 passed · rules: broken in 2 runs
 
 failing: TestInitialElection2A (2 of 2)
 
-heartbeats per second: unknown, because none was recognised; limit 10
+heartbeats per second: unknown, because raftlab recognised no heartbeat in these runs; limit 10
 
 re-election: at worst 10 ms, limit 5000 ms
 
@@ -256,7 +256,8 @@ seed 0x0000000000005eed, digest DIGEST, raftlab VERSION
         // These paragraphs change with every new rule.
         let (blind, rest): (Vec<&str>, Vec<&str>) =
             text.split("\n\n").partition(|paragraph| paragraph.contains(" rules could not check anything without "));
-        assert_eq!(blind.len(), 3, "{text}");
+        assert_eq!(blind.len(), 1, "{text}");
+        assert!(blind[0].contains("without messages between servers"), "{text}");
         assert_eq!(rest.join("\n\n"), golden.replace("VERSION", env!("CARGO_PKG_VERSION")));
     }
 

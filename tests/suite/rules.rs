@@ -268,7 +268,7 @@ broken! {
         test: "4X/shards-back-and-forth",
         outcome: "violated",
         servers: &["S7"],
-        evidence: "of group 101 awaits the data of shard",
+        evidence: "of group 101 has waited for the data of shard",
     },
 
     #[ignore = "slow"]
@@ -278,7 +278,7 @@ broken! {
         test: "4X/shards-back-and-forth",
         outcome: "violated",
         servers: &["S4"],
-        evidence: "which it does not serve since",
+        evidence: "which it stopped serving at",
     },
 
     contradictory_state_is_reported: Expected {

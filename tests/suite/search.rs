@@ -45,7 +45,7 @@ fn search_ends_at_a_new_problem_and_then_knows_it() {
     let bench = Bench::impostor("forgets-log");
     bench
         .run(&["test", "2C/persist3", "--until-new"])
-        .says(1, &["no error of this solution is known", "A new problem"]);
+        .says(1, &["your problem history lists no error", "A new problem"]);
     bench.run(&["test", "2C/persist3", "-n", "10"]).says(1, &[]);
     // A campaign that has not met the problem does not make it new again.
     bench.run(&["test", "2A/initial-election", "-n", "1"]);

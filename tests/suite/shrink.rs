@@ -83,8 +83,8 @@ fn runs_that_cannot_be_shrunk_are_reported() {
         bench.write("mine.toml", &format!("[[test]]\nname = \"own\"\nservers = 3\nsteps = '''\n{steps}\n'''\n"));
         bench.run(&["shrink", "mine.toml", "--seed", "1"]).says(0, &["the test keeps its scenario", reason]);
     };
-    shrink("disconnect S1, S2\none 7", "correct code might fail the test step `one 7`");
-    shrink("one 7\nexpect 8 at index 1", "no test step repeats the check that failed");
+    shrink("disconnect S1, S2\none 7", "correct code might also fail the test step `one 7`");
+    shrink("one 7\nexpect 8 at index 1", "no test step can express the assertion that failed");
 }
 
 #[test]

@@ -112,7 +112,9 @@ fn resume_says_why_it_cannot_continue() {
     for (format, ..) in FORMATS {
         let bench = stored(format);
         let before = text(&bench, "passing/results.jsonl");
-        bench.shell("$PROGRAM test 2A -n 2 --out passing --resume").says(2, &["raftlab 0.1.0 began it", "other runs"]);
+        bench
+            .shell("$PROGRAM test 2A -n 2 --out passing --resume")
+            .says(2, &["raftlab 0.1.0 began it", "different runs"]);
         assert_eq!(text(&bench, "passing/results.jsonl"), before);
     }
 }

@@ -261,7 +261,7 @@ mod usage {
         says(
             &["--from", "900"],
             4,
-            &format!("has no such line; without these options it shows {}", trace.lines().count()),
+            &format!("matches these filters; without them, it shows {}", trace.lines().count()),
         );
         bench.run(&["grep", ".", "out", "-c", "--columns"]).says(2, &["cannot be used with"]);
     }

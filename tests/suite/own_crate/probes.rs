@@ -143,7 +143,7 @@ fn without_probes_a_report_only_says_what_is_known() {
     let own = ticker("plain");
     edit(&own, DEPENDS_ON_COLUMN);
     let ended = planted(&own, "benches/mutants/ticker/vote-saved-before-it-is-set", "persist1");
-    ended.says(1, &[WITHOUT_PROBES, "another run", "in the handler of RequestVote"]);
+    ended.says(1, &[WITHOUT_PROBES, "the copy behaved differently", "in the handler of RequestVote"]);
     assert_eq!(first_function(&ended), None, "{}", ended.stderr);
     undo(&own, DEPENDS_ON_COLUMN);
 
