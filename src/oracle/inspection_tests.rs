@@ -152,6 +152,27 @@ fn rules_see_again_after_a_hidden_change() {
 }
 
 #[test]
+fn acknowledgements_outlast_a_hidden_change() {
+    const RULE: &str = "durable acknowledgements";
+    let acknowledged = || {
+        let mut history = History::new(All(Watch::new(RuleSet::ALL.only(&[RULE]))), 3);
+        history.seen_as(0, follower(0)).seen_as(1, follower(1)).seen_as(0, candidate(1)).seen_as(0, leader(1));
+        history.at(400).seen_as(0, leader(1).log(&[1, 1])).append_after((0, 1), 1, NONE, 2, 0).delivered();
+        history.seen_as(1, follower(1).log(&[1, 1])).append_reply(1, true);
+        history.at(410).event(&Event::Obscured { server: life(0) });
+        history
+    };
+    let mut history = acknowledged();
+    history.seen_as(0, leader(1).log(&[1, 1])).seen_as(1, follower(1).log(&[1]));
+    assert_eq!(history.violation().rule, RULE);
+
+    // A removal that could not be judged is not reported after a restart, either.
+    let mut history = acknowledged();
+    history.seen_as(1, follower(1).log(&[1])).seen_as(0, leader(1).log(&[1, 1]));
+    history.crash(1).start(1).seen_as(1, follower(1).log(&[1])).legal();
+}
+
+#[test]
 fn rules_about_logs_see_again_after_a_hidden_victory() {
     let mut history = History::new(All::default(), 3);
     first_leader(&mut history);

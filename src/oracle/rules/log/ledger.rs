@@ -89,10 +89,6 @@ impl Oracle for Ledger {
     }];
     const HEARS: Heard = Heard::LOG.and(Heard::ANSWERED).and(Heard::LIFE);
 
-    fn forget_states(&mut self) {
-        self.acknowledged.clear();
-    }
-
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
             Event::Crashed { server } => {
@@ -103,6 +99,8 @@ impl Oracle for Ledger {
             } => {
                 if let Some(request) = world.answered()
                     && let Description::AppendEntries { prev_log_index, entries, .. } = request.what
+                    // The last known log of a hidden server can lack the entries that it acknowledges.
+                    && !world.sight.is_hidden(server.server)
                     && let Some(follower) = world.life(server)
                     && request.is_answered_in_term(follower, term)
                 {
@@ -112,7 +110,13 @@ impl Oracle for Ledger {
             }
             Event::Inspected { server, .. } => {
                 if let Some(seen) = world.life(server) {
-                    return self.look(world, at, server, seen);
+                    let result = self.look(world, at, server, seen);
+                    // While a server is hidden, a legal removal can look wrong. That removal is not reported, and must not
+                    // come back as a lost entry after a restart. All other acknowledgements stay valid.
+                    if result.is_err() && world.sight.is_blind() {
+                        *self.slot(server.server) = None;
+                    }
+                    return result;
                 }
             }
             _ => {}
