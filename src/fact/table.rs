@@ -368,7 +368,7 @@ facts! {
     Called { operation: ClientOperation }
         => "{operation} was called at {} and returned {}", operation.called, operation.end();
     OthersLeftOut { count: usize }
-        => "and {count} earlier operations; perhaps not all of them matter";
+        => "and {count} earlier operations, some of which may be unrelated to the failure";
     PartRepeated {
         part: String, count: usize, written: usize, since_last_put: bool, write: Option<ClientOperation>
     }
@@ -516,7 +516,7 @@ facts! {
     MadeWithoutRaft { server: Incarnation }
         => "{server} was made without a Raft: nobody called `boot.raft.start()`";
     SavedForeignSnapshot { server: ServerId, bytes: usize }
-        => "{server} has saved a snapshot of {bytes} bytes that no service gave to its Raft";
+        => "{server} has saved a snapshot of {bytes} bytes that no server's service passed to Raft";
     ReadOtherValue { client: ClientId, value: String, key: String, expected: String }
         => "{client} read {value:?} of key {key:?}; it must be {expected:?}";
     ReadOldValue { client: ClientId, value: String, expected: String }
@@ -691,7 +691,7 @@ facts! {
     NothingCanHappen { scenario: String }
         => "the scenario `{scenario}` waits, but nothing can ever happen again: no {task} is ready and no timer runs";
     TaskSpins { spawned: String, waits_for: Option<String>, place: Option<String> }
-        => "it is the {task} spawned at {spawned}, which {} and lets no time pass",
+        => "the {task} that was spawned at {spawned} {} and never lets the clock advance",
             words::spins(waits_for.as_ref(), place.as_ref());
     LimitReached { limit: String, who: String }
         => "{} (limit {limit}, reached while {who} was running)", words::limit(limit);

@@ -121,7 +121,7 @@ fn libraries_are_downloaded_before_grading() {
         common::run(command)
     };
     grade(HOW).says(3, &["ada  not graded", "--download-libraries"]);
-    grade("--download-libraries").says(0, &["all libraries are here for 1 submission"]);
+    grade("--download-libraries").says(0, &["downloaded all Go libraries for 1 submission"]);
     grade(&format!("{HOW} --resume")).says(0, &["ada  5 of 5"]);
     school.shell("chmod -R u+w modules").says(0, &[]);
 }

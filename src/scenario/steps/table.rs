@@ -110,7 +110,7 @@ steps! {
         Copy("copy") { "" messages: Filter, "as" name: Option<MessagesName> }
         /// Delivers the messages that a fault has kept until now: all of them, or only the `first`, `2nd`, `3rd` and so on.
         Release("release") { "" messages: KeptMessages }
-        /// Lets a fault keep no further messages. Those that it has kept stay until they are released.
+        /// Stops a fault from holding back further messages. Unlike `end`, it does not deliver the messages that it already holds.
         Close("close") { "" name: Keeper }
         /// Lets random requests arrive twice.
         Duplicate("duplicate") { "" share: Share, "as" name: Option<FaultName> }
@@ -180,7 +180,7 @@ steps! {
         /// Submits a command or begins a call after each pause, and does not wait for answers. Each of `C1` to `C8` makes one
         /// call at a time. The test continues meanwhile.
         KeepSubmitting("keep submitting") { "every" pause: Time, "for" time: Time }
-        /// Begins rounds for this time, at least one. Each brings about a situation, disturbs the servers at that instant, heals, and leaves
+        /// Injects targeted faults in rounds for this time, and at least once. Each round brings about a situation, disturbs the servers at that instant, heals, and leaves
         /// them idle. All open calls must then return. It needs at least three servers. `without crashes` suits a Raft that
         /// saves nothing yet. `without commands` also leaves out crashes, and only needs elections. With a library, reads or
         /// changes of membership can go on during the rounds. For a student's Raft in Go, a few fixed rounds follow, unless the time is 0.

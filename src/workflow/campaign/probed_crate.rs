@@ -157,7 +157,7 @@ impl ProbedCrate {
     pub(crate) fn answer(&self, run: &Run, arguments: &[OsString]) -> Result<Exit, Failed> {
         let cannot = |error| {
             Failed::trouble(format!(
-                "cannot record the statements in a copy of your crate: {error}. --states shows each change of Raft's variables, and the trace has your prints"
+                "cannot show your statements, because a copy of your crate with probes did not work: {error}. `replay --states` shows each change of Raft's variables, and the trace has your prints"
             ))
         };
         let (mut command, _order) = self.command(Task::Answer, run.digest, &|| false).map_err(cannot)?;

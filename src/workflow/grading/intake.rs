@@ -152,7 +152,7 @@ fn name_in_class(
     // A slice does not know the grades of the others, so the merge matches different names.
     let names = Naming::new(folder, &owners).names(slice.of() == 1, Answer::of(args)).map_err(|doubts| {
         let problem = format!(
-            "raftlab cannot tell whether these submissions replace the grades with their names:{}",
+            "raftlab cannot tell whether these submissions should replace the stored grades that have the same names:{}",
             indented(&doubts)
         );
         unclear(&problem, "To keep the stored grades, and add new ones", "To replace the stored grades", CHANGE)

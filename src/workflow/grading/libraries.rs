@@ -35,7 +35,7 @@ pub(crate) fn download(args: &GradeArgs) -> Result<Exit, Failed> {
         }
     }
     output::say(&format!(
-        "all libraries are here for {} in Go; now grade without --download-libraries",
+        "downloaded all Go libraries for {}; now grade without --download-libraries",
         count(complete, "submission")
     ));
     Ok(exit)

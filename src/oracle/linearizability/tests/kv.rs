@@ -291,7 +291,7 @@ fn simple_contradictions_need_no_search() {
     assert!(open.evidence.len() < 10, "{:#?}", sentences(&open.evidence));
     assert_eq!(
         sentences(&open.evidence).last().map(String::as_str),
-        Some("and 18 earlier operations; perhaps not all of them matter")
+        Some("and 18 earlier operations, some of which may be unrelated to the failure")
     );
 }
 

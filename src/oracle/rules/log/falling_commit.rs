@@ -21,7 +21,7 @@ pub(in crate::oracle) struct FallingCommit;
 impl Oracle for FallingCommit {
     const RULES: &'static [Rule] = &[Rule {
         name: RULE,
-        says: "The commit index never decreases.",
+        says: "The commit index never decreases, except when a server restarts.",
         source: "Raft paper, Figure 2",
         needs: Needs::Inspection,
         severity: Severity::Advice,
