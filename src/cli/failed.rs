@@ -125,7 +125,7 @@ impl Last {
             let Planned { test, iterations } = &tests[place];
             if test.digest().to_string() != before.digest {
                 let why = format!(
-                    "{} has changed since then, because its lab file or raftlab is different",
+                    "the test {} has changed since then, because its lab file or raftlab is different",
                     before.info.path()
                 );
                 return Err(self.refused(&why));

@@ -602,7 +602,7 @@ facts! {
     PutsCounted { version: u64, successes: u64, maybes: u64 }
         => "the key has version {version}, after {successes} Puts with OK and {maybes} with ErrMaybe";
     NoLeaderKnown { gid: u64 }
-        => "the test needs the leader of group {gid}: until 2025 from GetState, and since 2026 from the clerk's Leader";
+        => "the test cannot find the leader of group {gid}; it asks GetState, or in the 2026 labs the clerk's method Leader";
     ChangeWithoutEffect { gid: u64, joins: bool }
         => "ChangeConfigTo has returned, but Query says that group {gid} has not {}", if *joins { "joined" } else { "left" };
     NeverMaybe {}
@@ -835,7 +835,7 @@ facts! {
     LeftTermOfCall { server: Incarnation, term: Term, at: Instant }
         => "its server led term {term} then, and has left this term at {at}";
     NothingSubmitted { since: Instant }
-        => "it has led since {since}, and its service has submitted nothing";
+        => "it has led since {since}, and its service has not submitted any command to Raft";
     InheritedUncommitted { commit_index: Index, last_index: Index }
         => "so it has only committed through index {commit_index} of {last_index}";
     ClientStillAsks { client: ClientId, since: Instant }

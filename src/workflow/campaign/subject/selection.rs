@@ -83,7 +83,7 @@ impl Subject {
         if !foreign.is_empty() && foreign.len() < tests.len() {
             tests.retain(|test| !is_foreign(test));
             crate::workflow::output::note(&format!(
-                "not in the {}, so only run by name: {}",
+                "skipping tests that are not in the {}; they only run by name: {}",
                 if syllabus.is_foreign() { "tests of this repository".to_owned() } else { solution.origin() },
                 foreign.join(" ")
             ));
