@@ -158,7 +158,7 @@ impl<'b, 'a> Contracts<'b, 'a> {
                 let is_overwritten = last.is_some_and(|change| change.field.writer == Writer::Other);
                 let lost = self
                     .lost_by_snapshot((server, at), index, &what, lacks)
-                    .or_else(|| self.lost_before(exchange, write, &fields));
+                    .or_else(|| self.lost_before(execution, &fields));
                 lost.filter(|_| !is_overwritten).or_else(|| {
                     let change = last?;
                     let sentence = format!("{server} lost {what} at {}", change.at);
@@ -171,9 +171,11 @@ impl<'b, 'a> Contracts<'b, 'a> {
 
     /// A server that has lost a version through a snapshot refuses all later Puts, so this goes back to the lost one. `fields`
     /// are the last values that the server has stored for the key.
-    fn lost_before(&self, exchange: &Exchange<'a>, write: &Exchange<'a>, fields: &[&Change]) -> Option<Breach> {
+    fn lost_before(&self, execution: &Execution<'b, 'a>, fields: &[&Change]) -> Option<Breach> {
+        let (exchange, write) = (execution.exchange, execution.write?);
         let (server, (at, _)) = (exchange.server()?, exchange.executed?);
-        if fields.iter().any(|change| change.field.value.is_some()) || exchange.group.is_some() {
+        // A shard's move can also lose a key.
+        if fields.iter().any(|change| change.field.value.is_some()) || execution.shard.is_some() {
             return None;
         }
         let earlier = |write: &Exchange<'a>| self.model.execution(write)?.write;
