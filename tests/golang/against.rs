@@ -77,6 +77,16 @@ fn old_problem_passes_and_a_new_one_fails() {
 }
 
 #[test]
+fn old_problem_that_has_become_frequent_is_not_just_called_new() {
+    const RACES: &str = "\tif rand.Intn(20) == 0 {\n\t\tgo func() { rf.commitIndex += 0 }()\n\t}\n\tgo rf.apply()";
+    let solution = committed(Solution::new().with("raft/raft.go", "\tgo rf.apply()", RACES));
+    let solution =
+        solution.with("raft/raft.go", "Intn(20) == 0", "Intn(20) < 20").with_gallery_bug("getstate-without-lock");
+    let ended = solution.line("test 3A/initial-election -n 30 --against main --search-budget 0s");
+    ended.says(1, &["Also new or more frequent:"]);
+}
+
+#[test]
 fn revision_that_cannot_be_used_is_named() {
     let solution = Solution::new();
     gate(&solution, "--against main", 2, &["cannot open a Git repository"]);

@@ -163,7 +163,7 @@ impl GateChanges<'_> {
         }
         let remain = if old.len() == 1 { "remains" } else { "remain" };
         let lists = [
-            ("Also new:".to_owned(), new),
+            ("Also new or more frequent:".to_owned(), new),
             ("Still to do:".to_owned(), unwritten),
             ("Not seen in its test before, but no regression:".to_owned(), reported),
             (format!("{} {remain}:", count(old.len() as u64, "old problem")), old),
