@@ -138,6 +138,7 @@ pub(super) fn resolve(mut args: TestArgs, driver: Driver, own: Own<'_>) -> Resul
         note = (!suspected.is_empty()).then(|| "the failed runs of the last campaign come first".to_owned());
     }
     let skips_later_parts = args.names.is_empty() && args.filter.is_none() && args.lab.labs.is_empty();
+    let gate_chooses_runs = driver == Driver::Gate && !fixes_runs(&args);
     let schedule = Schedule {
         mode: mode(&args, driver),
         seed,
@@ -151,8 +152,9 @@ pub(super) fn resolve(mut args: TestArgs, driver: Driver, own: Own<'_>) -> Resul
             includes_warnings: true,
         }),
         until_new: args.until_new,
-        aims_at_change: driver == Driver::Gate && !fixes_runs(&args),
-        trusts_earlier_pass: driver == Driver::Gate && !fixes_runs(&args) && !needs_results(&args),
+        aims_at_change: gate_chooses_runs && !args.resume,
+        continues_aimed_runs: gate_chooses_runs && args.resume,
+        trusts_earlier_pass: gate_chooses_runs && !args.resume && !needs_results(&args),
         slice,
         jobs,
         check_determinism: args.check_determinism,
@@ -208,7 +210,7 @@ pub(super) fn resolve(mut args: TestArgs, driver: Driver, own: Own<'_>) -> Resul
 fn fixes_runs(args: &TestArgs) -> bool {
     let has_limit =
         args.iterations.is_some() || args.time_budget.is_some() || args.max_fail.is_some() || args.fail_fast;
-    has_limit || args.partition.is_some() || args.resume || args.gate.save_baseline.is_some()
+    has_limit || args.partition.is_some() || args.gate.save_baseline.is_some()
 }
 
 /// Returns whether an option asks for more than the verdict of a gate, or for a weaker verdict.

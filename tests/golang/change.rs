@@ -33,6 +33,13 @@ fn further_runs_go_to_the_tests_that_execute_the_change() {
     // The further runs are a part of the stored campaign.
     solution.line("replay --out trace.log").says(1, &["raft/snapshot.go:"]);
     solution.line("compare runs runs").says(0, &["the same as"]);
+    let all = ended.json_of("run").len();
+    assert_sentences(
+        &solution.line(&format!("{line} --resume")),
+        1,
+        &[&format!("{all} of {all} runs were done before")],
+    );
+    solution.line(&format!("{line} --resume -n 5")).says(2, &["contains another campaign"]);
 }
 
 #[test]

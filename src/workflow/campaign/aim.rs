@@ -6,7 +6,7 @@ use super::plan::Plan;
 use super::round::ROUND_WORK;
 use crate::gate::Reach;
 use crate::lab::TestInfo;
-use crate::runner::internal::{Work, usual_work};
+use crate::runner::internal::{StoredCampaign, Work, usual_work};
 
 /// Maximum number of further runs of one test, so that a gate for a few quick tests ends soon.
 const MOST_RUNS: u64 = 100;
@@ -78,6 +78,19 @@ impl Aim {
             left = left.saturating_sub(best.each);
         }
         round.iter().any(|runs| *runs > 0).then_some(round)
+    }
+}
+
+/// Adds the runs that an earlier gate has chosen to the plan. Otherwise, `--resume` would refuse that gate's campaign, because
+/// its tests have more runs than planned.
+pub(super) fn plan_stored_runs(plan: &mut Plan) {
+    // The store reports a campaign that it cannot read, and begins one if there is none.
+    let Ok(stored) = StoredCampaign::open(&plan.storage.traces.folder) else { return };
+    for test in &stored.manifest.tests {
+        if let Some(place) = plan.selection.place_of(&test.info.path()) {
+            let planned = &mut plan.selection.tests[place];
+            planned.iterations = planned.iterations.max(test.iterations);
+        }
     }
 }
 

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::against::OldCode;
+use super::aim::plan_stored_runs;
 use super::executions::Uncounted;
 use super::passes::PassRecord;
 use super::plan::Plan;
@@ -93,6 +94,9 @@ impl Gate {
         }
         if args.chooses_parts {
             keep_started_parts(plan, old_code.as_ref())?;
+        }
+        if plan.schedule.continues_aimed_runs {
+            plan_stored_runs(plan);
         }
         Ok(Opened::Gate(Box::new(Gate {
             baseline,

@@ -72,6 +72,8 @@ pub(crate) struct Schedule {
     pub(crate) until_new: bool,
     /// Whether a gate adds runs of the tests that execute the changed code.
     pub(crate) aims_at_change: bool,
+    /// Whether a gate continues a stored campaign, to which an earlier gate may have added runs of the changed code.
+    pub(crate) continues_aimed_runs: bool,
     /// Whether a gate runs nothing if the same code has already passed it.
     pub(crate) trusts_earlier_pass: bool,
     pub(crate) slice: Slice,
