@@ -71,10 +71,9 @@ impl Cluster {
         let paused = if self.sim.is_paused(life.group) { "paused " } else { "" };
         let restarted = if life.incarnation.life > 1 { "restarted " } else { "" };
         let role = match raft.role() {
-            Some(Role::Leader) => "leader",
-            Some(Role::Candidate) => "candidate",
-            Some(Role::Follower) => "follower",
-            None => "server of unknown role",
+            Role::Leader => "leader",
+            Role::Candidate => "candidate",
+            Role::Follower => "follower",
         };
         format!("{paused}{restarted}{role}")
     }

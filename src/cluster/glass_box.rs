@@ -33,8 +33,6 @@ pub(super) struct GlassBox {
     scratch: Vec<Progress>,
     /// Number of saves at the last look. None before the first look.
     saves: Option<u64>,
-    /// Whether the server could be inspected earlier, but not at the last attempt.
-    is_obscured: bool,
     comparing: Ration,
     reading: Ration,
     /// The term, the vote and the log's base when the saved state was last read.
@@ -104,18 +102,11 @@ impl GlassBox {
 
     /// Records that the server cannot be inspected any more. Returns whether it could be inspected before.
     pub(super) fn close(&mut self) -> bool {
-        let was_open = self.saves.take().is_some();
-        self.is_obscured |= was_open;
-        was_open
-    }
-
-    pub(super) fn is_obscured(&self) -> bool {
-        self.is_obscured
+        self.saves.take().is_some()
     }
 
     /// Looks at the server, and reports changes.
     pub(super) fn look(&mut self, shown: &dyn Inspect, viewer: &Viewer<'_>) {
-        self.is_obscured = false;
         let variables = shown.unknown();
         if std::mem::replace(&mut self.unknown, variables) != variables {
             viewer.trace.annotate(&Event::Unread { server: viewer.server, variables });

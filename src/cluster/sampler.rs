@@ -158,18 +158,14 @@ impl Sampler {
     }
 
     /// Returns the server's role when it was last sampled. A server without a glass box counts as a follower unless
-    /// it claims to be the leader. Returns `None` for any other server whose glass box has closed, because that happens
-    /// in the middle of a change, such as the start of an election.
-    pub(super) fn role(&self) -> Option<Role> {
+    /// it claims to be the leader.
+    pub(super) fn role(&self) -> Role {
         let says_leader = self.last.get().is_some_and(|state| state.is_leader);
         // The glass box is still borrowed if an inspection has panicked.
-        let glass_box = self.glass_box.try_borrow().ok();
-        let is_obscured = glass_box.as_ref().is_some_and(|glass_box| glass_box.is_obscured());
-        match glass_box.and_then(|glass_box| glass_box.role()) {
-            Some(role) => Some(role),
-            None if says_leader => Some(Role::Leader),
-            None if is_obscured => None,
-            None => Some(Role::Follower),
+        match self.glass_box.try_borrow().ok().and_then(|glass_box| glass_box.role()) {
+            Some(role) => role,
+            None if says_leader => Role::Leader,
+            None => Role::Follower,
         }
     }
 
