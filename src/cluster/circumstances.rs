@@ -71,9 +71,10 @@ impl Cluster {
         let paused = if self.sim.is_paused(life.group) { "paused " } else { "" };
         let restarted = if life.incarnation.life > 1 { "restarted " } else { "" };
         let role = match raft.role() {
-            Role::Leader => "leader",
-            Role::Candidate => "candidate",
-            Role::Follower => "follower",
+            Some(Role::Leader) => "leader",
+            Some(Role::Candidate) => "candidate",
+            Some(Role::Follower) => "follower",
+            None => "follower or candidate",
         };
         format!("{paused}{restarted}{role}")
     }

@@ -157,16 +157,13 @@ impl Sampler {
         self.has_led.get()
     }
 
-    /// Returns the server's role when it was last sampled. A server without a glass box counts as a follower unless
-    /// it claims to be the leader.
-    pub(super) fn role(&self) -> Role {
+    /// Returns the server's role when it was last sampled. Returns `None` if the server did not claim to be the leader
+    /// and its state could not be read, because only that state tells a follower from a candidate.
+    pub(super) fn role(&self) -> Option<Role> {
         let says_leader = self.last.get().is_some_and(|state| state.is_leader);
         // The glass box is still borrowed if an inspection has panicked.
-        match self.glass_box.try_borrow().ok().and_then(|glass_box| glass_box.role()) {
-            Some(role) => role,
-            None if says_leader => Role::Leader,
-            None => Role::Follower,
-        }
+        let inspected = self.glass_box.try_borrow().ok().and_then(|glass_box| glass_box.role());
+        inspected.or(says_leader.then_some(Role::Leader))
     }
 
     /// Reports what the glass box shows, if there is one.

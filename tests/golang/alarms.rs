@@ -20,6 +20,15 @@ fn finding_that_depends_on_the_choice_of_a_field_is_a_warning_until_the_user_dec
 }
 
 #[test]
+fn candidate_that_fails_halfway_through_a_change_is_not_called_a_follower() {
+    const CAMPAIGNS: &str = "rf.votedFor, rf.role = rf.me, Candidate\n";
+    // The short runs that find the fields end before this term.
+    let panics = format!("{CAMPAIGNS}if rf.currentTerm > 3 {{\ntime.Sleep(time.Millisecond)\npanic(\"halfway\")\n}}\n");
+    let solution = Solution::new().with("raft/election.go", CAMPAIGNS, &panics);
+    solution.line("test 3A/many-elections -n 4").says(1, &["halfway", "; follower or candidate, "]);
+}
+
+#[test]
 fn run_replaces_a_field_that_it_contradicts() {
     // Only the first entry has the index of a snapshot that comes later than all of the calibration's.
     let choices = include_str!("designs/choices.go").replacen("= \"fields\"", "= \"both\"", 1);

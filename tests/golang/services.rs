@@ -166,6 +166,14 @@ fn race_in_the_single_server_has_its_line() {
     ended.says(1, &["data race", "--> kvsrv1/store/store.go:"]);
 }
 
+#[test]
+fn single_server_has_no_role() {
+    let locks = "\tkv.mu.Lock()\n";
+    let solution = of_2026().with("kvsrv1/server.go", locks, &format!("{locks}\tpanic(\"not yet\")\n"));
+    let ended = solution.run(&[&["test", "server-put"], &ONCE[..]].concat());
+    ended.says(1, &["not yet", "2/server-put; before any fault"]);
+}
+
 /// The servers of this group are S3 to S5, but each of them counts from 0.
 #[test]
 fn mistake_in_the_raft_of_a_group_has_its_line() {

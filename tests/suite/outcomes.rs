@@ -40,6 +40,14 @@ fn panic_in_a_task_is_reported_with_its_location() {
     });
 }
 
+/// This impostor has no `inspect`, and `state` only says that it is not the leader.
+#[test]
+fn role_that_a_server_does_not_show_is_not_guessed() {
+    let ended = Bench::impostor("panics").run(&["test", "2A/initial-election", "-n", "1", "--message-format", "json"]);
+    ended.says(1, &["; follower or candidate, before the first leader"]);
+    assert_eq!(ended.json_of("cause")[0]["roles"], Value::from(["follower or candidate"]));
+}
+
 #[test]
 fn panic_in_start_is_attributed_to_its_server() {
     expect(Expected {

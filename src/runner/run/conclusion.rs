@@ -168,6 +168,10 @@ impl RunParts {
         let member = members.iter().find(concerned).unwrap_or(&members[0]);
         let own: Vec<ServerId> = servers.iter().filter_map(|server| member.own(*server)).collect();
         let mut circumstances = member.cluster.circumstances(&own);
+        if !member.has_raft {
+            // A server without Raft, such as the single key/value server, is neither a leader nor a follower.
+            circumstances.roles.clear();
+        }
         if own.is_empty() {
             // The finding is about the whole run.
             let phases: Vec<Phase> = members.iter().map(|member| member.cluster.circumstances(&[]).phase).collect();
