@@ -6,10 +6,11 @@ use std::io::{self, Write};
 use serde_json::{Value, json};
 
 use crate::analysis::compare::{CampaignComparison, ComparisonVerdict, FailedRun, MetricComparison, TestComparison};
-use crate::analysis::diagnosis::{DiagnosedResults, Problem};
+use crate::analysis::diagnosis::{DiagnosedResults, Problem, hint};
 use crate::analysis::history::{ChangedProblem, ProblemChange};
 use crate::analysis::verdict;
 use crate::analysis::verdict::CampaignStatus;
+use crate::report::headline::headline;
 use crate::report::shortfalls::course_error;
 use crate::report::{ReplayCommand, full_name};
 use crate::runner::{
@@ -176,7 +177,10 @@ impl<W: Write> JsonLinesWriter<W> {
             "duty": step.map(|step| step.duty.name()),
             "certainty": step.map(|step| step.certainty),
             "values": step.map_or(&[][..], |step| &step.values),
-            "hint": diagnosis.hint,
+            "headline": headline(problem),
+            "facts": lead.finding.evidence,
+            "evidence": lead.result.wording.terms.sentences(&lead.finding.evidence),
+            "hint": hint(&lead.result, &lead.finding, diagnosis).map(|bug| &bug.id),
             "replay": self.replay.of_run(&lead.result),
         })
     }
