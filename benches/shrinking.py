@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures `raftlab shrink` and the point of no return on the gallery of known bugs.
+"""Measures `raftlab shrink` on the gallery of known bugs.
 
 Usage: benches/shrinking.py [ID...]
 
@@ -33,7 +33,6 @@ class Shrunk:
     events: int
     # Whether all runs fail with the bug, and pass with the reference.
     is_sound: bool
-    distance: "int | None"
 
 
 @dataclass
@@ -41,7 +40,6 @@ class Row:
     bug: str
     rule: str
     events: int
-    distance: "int | None"
     shrunk: "Shrunk | None"
 
 
@@ -53,33 +51,6 @@ def run(program, *arguments):
 def play(program, test, iterations):
     output = run(program, "test", test, "-n", iterations, "-j", 1, "--traces", "none", "--quiet", *JSON).stdout
     return [line for line in map(json.loads, output.splitlines()) if line["type"] == "run"]
-
-
-def trace(program, test, seed, file):
-    run(program, "replay", test, "--seed", seed, "--states", "--stuck-after", "5s", "--out", file)
-    lines = file.read_text().splitlines()
-    file.unlink()
-    return lines
-
-
-def instant(line):
-    return float(line.split(" ", 1)[0])
-
-
-def distance(program, test, seed):
-    """Counts the messages that arrive anywhere between the bug's first effect and the point of no return.
-
-    The first effect is the first difference from the reference's run. Returns None if raftlab names no such point.
-    """
-    file = OUT / f"{program.name}.log"
-    wrong, right = trace(program, test, seed, file), trace(REFERENCE, test, seed, file)
-    note = next((line for line in wrong if " TEST inevitable: " in line), None)
-    if note is None or instant(note) == 0:
-        return None
-    wrong.remove(note)
-    differences = (min(map(instant, pair)) for pair in zip(wrong, right) if pair[0] != pair[1])
-    start, end = sorted([next(differences, instant(right[-1])), instant(note)])
-    return sum(line.endswith(" delivered") and start < instant(line) <= end for line in wrong)
 
 
 def shrink(program, test, first):
@@ -98,7 +69,6 @@ def shrink(program, test, first):
         seconds=wrong[0]["virtual_time_us"] / 1e6,
         events=wrong[0]["events"],
         is_sound=rules == [first["failure"]["rule"]] * RUNS + [None] * (RUNS + 1),
-        distance=distance(program, file, wrong[0]["seed"]),
     )
 
 
@@ -108,8 +78,7 @@ def measure(bug):
     name, test = f"{bug['rank']}-{bug['id']}", f"{caught['part']}/{caught['test']}"
     program = PROGRAMS / f"bug-{name.replace('.', '-')}"
     first = max(play(program, test, caught["iteration"]), key=lambda each: each["iteration"])
-    rule, apart = first["failure"]["rule"], distance(program, test, first["seed"])
-    return Row(name, rule, first["events"], apart, shrink(program, test, first))
+    return Row(name, first["failure"]["rule"], first["events"], shrink(program, test, first))
 
 
 def caught_bugs(ids):
@@ -125,8 +94,8 @@ def caught_bugs(ids):
 
 def print_row(row):
     shrunk = row.shrunk
-    cells = [shrunk.events, shrunk.steps, f"{shrunk.seconds:.1f}", shrunk.distance] if shrunk else [None] * 4
-    cells = [row.bug, row.rule, row.events, *cells, row.distance]
+    cells = [shrunk.events, shrunk.steps, f"{shrunk.seconds:.1f}"] if shrunk else [None] * 3
+    cells = [row.bug, row.rule, row.events, *cells]
     print("|", " | ".join("-" if cell is None else str(cell) for cell in cells), "|", flush=True)
 
 
@@ -137,8 +106,6 @@ def print_totals(rows):
         print(f"Median events before: {median(row.events for row in rows if row.shrunk):g}")
         for figure in ["events", "steps", "seconds"]:
             print(f"Median {figure}: {median(getattr(each, figure) for each in shrunk):g}")
-    for name, runs in [("original", rows), ("shrunk", shrunk)]:
-        print(f"Within one message: {sum(each.distance in (0, 1) for each in runs)} of {len(runs)} {name} runs")
 
 
 def main():
@@ -147,8 +114,8 @@ def main():
     if not bugs:
         sys.exit("no bug was caught, so there is nothing to measure")
     OUT.mkdir(exist_ok=True)
-    print("| bug | rule | events | events, shrunk | steps | virtual s | distance, shrunk | distance |")
-    print("|---|---|--:|--:|--:|--:|--:|--:|")
+    print("| bug | rule | events | events, shrunk | steps | virtual s |")
+    print("|---|---|--:|--:|--:|--:|")
     rows = []
     with ThreadPoolExecutor(os.cpu_count()) as threads:
         for row in threads.map(measure, bugs):

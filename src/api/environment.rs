@@ -51,11 +51,6 @@ impl Environment {
         self.random.borrow_mut().bits()
     }
 
-    /// Returns whether the random stream changes with the next draw.
-    pub(crate) fn is_at_turn(&self) -> bool {
-        self.random.borrow().is_at_turn()
-    }
-
     /// Starts a task that the server spawned at `place`.
     pub(crate) fn spawn(&self, place: CallSite, task: impl Future<Output = ()> + 'static) {
         self.sim.spawn_for(self.group, place, task);

@@ -179,7 +179,7 @@ impl<'a> FindingDescription<'a> {
             let terms = &result.wording.terms;
             self.others.iter().for_each(|other| lines.add(&beside(other, terms)));
             if let Some(explanation) = self.explanation {
-                lines.add(&explanation_text(explanation, finding, &self.diagnosis.locations, terms));
+                lines.add(&explanation_text(explanation, finding, terms));
             }
         }
         lines.labelled("hint", self.hint(detail));

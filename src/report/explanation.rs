@@ -6,20 +6,14 @@ use colored::Colorize as _;
 
 use super::finding::beside;
 use super::units::count;
-use crate::analysis::diagnosis::Location;
-use crate::analysis::explain::{Explanation, LastLines, PointOfNoReturn, RestOfRun};
+use crate::analysis::explain::{Explanation, LastLines, RestOfRun};
 use crate::runner::Finding;
 use crate::sim::evidence::Vocabulary;
 
 /// Formats an explanation: the contradicting events, the state of every server, and the last events of each. The
 /// lines are indented like those of a failure's block.
-pub(super) fn explanation_text(
-    explanation: &Explanation,
-    finding: &Finding,
-    locations: &[Location],
-    terms: &Vocabulary,
-) -> String {
-    let Explanation { cited, scene, tester, servers, otherwise, later, inevitable } = explanation;
+pub(super) fn explanation_text(explanation: &Explanation, finding: &Finding, terms: &Vocabulary) -> String {
+    let Explanation { cited, scene, tester, servers, otherwise, later } = explanation;
     let mut text = String::new();
     if let Some(outcome) = otherwise {
         let _ = writeln!(
@@ -28,15 +22,6 @@ pub(super) fn explanation_text(
              affects it (--check-determinism tells more). The rest of this report describes the repeated run",
             "note".yellow().bold()
         );
-    }
-    // The instant adds nothing if a source line already has it.
-    let is_news = |inevitable: &&PointOfNoReturn| !matches!(inevitable, PointOfNoReturn::Since { at, .. } if locations.iter().any(|line| line.at == Some(*at)));
-    if let Some(inevitable) = inevitable.as_ref().filter(is_news) {
-        let lines = if let PointOfNoReturn::Since { lines, .. } = inevitable { &lines[..] } else { &[] };
-        let _ = writeln!(text, "  {}", inevitable_text(inevitable).cyan());
-        for line in lines {
-            let _ = writeln!(text, "    {line}");
-        }
     }
     section(&mut text, "in the trace", cited.iter().map(String::as_str));
     let at = scene.instant();
@@ -52,16 +37,6 @@ pub(super) fn explanation_text(
         last_lines(&mut text, &server.to_string(), lines, cited);
     }
     text + &later.as_ref().map_or_else(String::new, |later| played_on(later, terms))
-}
-
-/// Says since when the run had to fail.
-pub(super) fn inevitable_text(inevitable: &PointOfNoReturn) -> String {
-    match inevitable {
-        PointOfNoReturn::FromTheStart => {
-            "inevitable from the start: the run also fails with other random decisions".to_owned()
-        }
-        PointOfNoReturn::Since { at, .. } => format!("inevitable since {at}"),
-    }
 }
 
 /// Describes how the run would have continued.
@@ -116,12 +91,11 @@ mod tests {
             servers: vec![(server.server, lines)],
             otherwise: Some("passed".to_owned()),
             later: None,
-            inevitable: Some(PointOfNoReturn::Since { at: Instant::START, lines: vec!["one".to_owned()] }),
         };
         let outcome = RunOutcome::named("failed", Some(finding())).expect("there is such an outcome");
-        let text = explanation_text(&explanation, outcome.finding().expect("it failed"), &[], &Vocabulary::Rust);
+        let text = explanation_text(&explanation, outcome.finding().expect("it failed"), &Vocabulary::Rust);
         let text = crate::report::plain::plain(&text);
-        let expected = "  inevitable since 000.000000\n    one\n  in the trace\n    two\n  servers at 000.005000\n    S0.0  not started yet\n    \
+        let expected = "  in the trace\n    two\n  servers at 000.005000\n    S0.0  not started yet\n    \
                         S1.1  unknown    cut off  applied 0\n  last of S1\n    one\n    … and 3 lines about heartbeats\n";
         assert!(text.ends_with(expected), "{text}");
         assert!(text.starts_with("  note when repeated"), "{text}");

@@ -735,16 +735,3 @@ fn lab_may_require_servers_to_show_their_state() {
     let told = std::fs::read_to_string(school.path("raftlab-grades/hides/grade.md")).expect("it is there");
     assert!(told.contains("state not shown"), "{told}");
 }
-
-/// Only the servers' own random timeouts decide whether S0 wins the election after the partition. If continuations kept
-/// these numbers, the run would be lost from the moment at which the servers start.
-#[test]
-fn continuations_change_the_timeouts_of_servers() {
-    let solution = Solution::new();
-    let steps = "disconnect all\nsleep 3 s\nconnect all\nsleep 2 s\nstart 1 on S0 at index 1";
-    let settings = "servers = 3\nlatency_us = [50, 50]";
-    solution.0.write("mine.toml", &format!("[[test]]\nname = \"own\"\n{settings}\nsteps = '''\n{steps}\n'''\n"));
-    let ended = solution.run(&["test", "mine.toml", "-n", "10", "--traces", "none", "--verbose"]);
-    ended.says(1, &["inevitable since "]);
-    assert!(!ended.stderr.contains("inevitable since 000."), "{}", ended.stderr);
-}

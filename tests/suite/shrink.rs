@@ -40,13 +40,6 @@ fn result_is_small_and_only_catches_the_mistake() {
 }
 
 #[test]
-fn verdict_only_does_not_search_when_a_failure_became_inevitable() {
-    let bench = Bench::impostor("forgets-log");
-    bench.run(&["test", "2C/persist3", "-n", "20", "--verdict-only", "--verbose", "--out", "runs"]).says(1, &[]);
-    bench.run(&["grep", "inevitable", "runs"]).says(1, &[]);
-}
-
-#[test]
 fn a_campaign_writes_a_small_test_for_each_cause() {
     let bench = Bench::impostor("forgets-log");
     let ended = bench.run(&["test", "2C/persist3", "-n", "20", "--shrink", "--verbose", "--out", "runs"]);
@@ -54,22 +47,6 @@ fn a_campaign_writes_a_small_test_for_each_cause() {
     let tests = std::fs::read_dir(bench.path("runs")).expect("there are results").flatten();
     let tests = tests.filter(|file| file.path().extension().is_some_and(|ending| ending == "toml"));
     assert!(tests.count() >= 1, "{}", ended.text());
-    let found = bench.run(&["grep", "inevitable", "runs"]);
-    assert!(found.text().contains(" TEST inevitable: "), "{found:?}");
-}
-
-/// This leader changes the term of entries after a restart. The server that does so restarts at the named instant.
-#[test]
-fn explanation_names_when_failure_became_inevitable() {
-    let (name, test, seed, _) = RUNS[1];
-    Bench::impostor(name)
-        .run(&["replay", test, "--seed", seed])
-        .says(1, &["inevitable since 019.158000\n    019.158000 "]);
-    let (name, test, seed, _) = RUNS[2];
-    // This rule notices the mistake at once.
-    let ended = Bench::impostor(name).run(&["replay", test, "--seed", seed]);
-    let (_, at) = ended.stderr.split_once("snapshot pair at ").expect("it breaks this rule");
-    ended.says(1, &[&format!("inevitable since {}\n", &at[..10])]);
 }
 
 #[test]
@@ -139,19 +116,4 @@ fn omitted_faults_do_not_happen() {
         assert_eq!(ended.text().contains("TEST crash S"), crashes, "{table}");
     }
     replay("faults_ms = [2, 1]").says(2, &["the earlier time comes first"]);
-}
-
-#[test]
-#[ignore = "needs a browser"]
-fn trace_and_diagram_show_the_point_of_no_return() {
-    let (name, test, seed, _) = RUNS[1];
-    let bench = Bench::impostor(name);
-    bench.run(&["replay", test, "--seed", seed, "--out", "run.log"]).says(1, &[]);
-    for (source, event) in [(&["run.log"][..], ""), (&[test, "--seed", seed], ": ")] {
-        bench.run(&[&["view", "--out", "page.html"], source].concat()).says(0, &[]);
-        let Some(found) = common::diagram::used(&bench, "page.html") else { return };
-        let evidence = found["evidence"].as_str().expect("it is text");
-        let (_, since) = evidence.split_once("inevitable since").expect("the page says so");
-        assert!(since.contains(&format!("019.158000{event}")), "{since}");
-    }
 }

@@ -8,9 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use super::inevitable::{PointOfNoReturn, inevitable};
 use super::within;
-use crate::analysis::shrink::fails_alike;
 use crate::runner::{CITED, Finding, NOT_WRITTEN, RuleSettings, Run, RunConfig, RunOutcome, run_once};
 use crate::sim::base::{Instant, PerServer, Seed, ServerId};
 use crate::sim::evidence::FactReferences;
@@ -38,8 +36,6 @@ pub(crate) struct Explanation {
     pub(crate) otherwise: Option<String>,
     /// What would have happened later, if a broken rule ended the run.
     pub(crate) later: Option<RestOfRun>,
-    /// The event after which the run had to fail. None if the search took too long.
-    pub(crate) inevitable: Option<PointOfNoReturn>,
 }
 
 /// The rest of a run that continues after a rule was broken.
@@ -60,7 +56,7 @@ pub(crate) struct LastLines {
     pub heartbeats: u64,
 }
 
-/// Plays a failed run again to explain it. `wrong_at` is the instant of its first wrong step, if that is known.
+/// Plays a failed run again to explain it.
 ///
 /// Returns none in these cases:
 /// - A run does not end within `step_timeout` of real time.
@@ -73,7 +69,6 @@ pub(crate) fn explain(
     config: impl Into<RunConfig>,
     seed: Seed,
     run: &Run,
-    wrong_at: Option<Instant>,
     step_timeout: Duration,
     interrupted: &AtomicBool,
 ) -> Option<Explanation> {
@@ -88,32 +83,23 @@ pub(crate) fn explain(
     let stops_at_errors = !config.rules.keep_going;
     let input = Arc::new((test.clone(), config, run.clone()));
     let own = input.clone();
-    let explained = within(step_timeout, interrupted, move |_| {
+    let explained = within(step_timeout, interrupted, move || {
         let (test, config, first) = &*own;
         replay(test, config, seed, first)
     })??;
-    let own = input.clone();
-    let inevitable = within(step_timeout, interrupted, move |alive| {
-        let (test, config, first) = &*own;
-        let config = &config.with_rules(config.rules.focused_on(first));
-        let focused = run_once(test, config, seed, None, None);
-        alive();
-        fails_alike(first, &focused).then(|| inevitable(test, config, seed, &focused, wrong_at, alive))?
-    });
-    let inevitable = inevitable.flatten();
     // A run that continues after a broken rule can take very long. The rest of the explanation is useful without it.
     let rule = finding.rule.clone();
     // A run that goes on after errors can lack a verdict, too. A limit has ended it, and would do so again.
     let was_ended = stops_at_errors && run.checks_met.is_none() && matches!(run.outcome, RunOutcome::Violated(_));
     let later = was_ended
         .then(|| {
-            within(step_timeout, interrupted, move |_| {
+            within(step_timeout, interrupted, move || {
                 let (test, config, _) = &*input;
                 play_on(test, config, seed, &rule)
             })
         })
         .flatten();
-    Some(Explanation { inevitable, later, ..explained })
+    Some(Explanation { later, ..explained })
 }
 
 /// Plays a failed run again on this thread, and returns [`Explanation::cited`].
@@ -168,7 +154,7 @@ impl FailureObserver {
         let servers = self.servers.iter().filter(|(server, _)| takes_part(server));
         let servers = servers.map(|(server, lines)| (server, lines.clone())).collect();
         let FailureObserver { cited, scene, tester, .. } = self;
-        Explanation { cited, scene, tester, servers, otherwise, later: None, inevitable: None }
+        Explanation { cited, scene, tester, servers, otherwise, later: None }
     }
 }
 

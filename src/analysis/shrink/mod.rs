@@ -137,7 +137,7 @@ pub(crate) fn shrink(
 fn with_drawn_options(mut test: Arc<Test>, config: &RunConfig, seed: Seed) -> Arc<Test> {
     let offer = config.factory.offer();
     if !offer.choices.is_empty() {
-        let options = offer.options(test.fixed_options.as_ref(), &Streams::turning(seed, None));
+        let options = offer.options(test.fixed_options.as_ref(), &Streams::from(seed));
         Arc::make_mut(&mut test).fixed_options = Some(offer.unusual(options));
     }
     test

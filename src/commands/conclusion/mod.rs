@@ -10,7 +10,6 @@ use std::time::Duration;
 
 use super::report;
 use super::shrink::{RunToShrink, ShrunkTestPath, shrink_to};
-use crate::analysis::diagnosis::{Diagnoses, Diagnosis};
 use crate::analysis::explain::{Explanation, explain};
 use crate::analysis::shrink::ShrinkSettings;
 use crate::analysis::verdict::{CampaignStatus, Verdict, VerdictContext};
@@ -120,7 +119,7 @@ fn show_findings(
     }
     if plan.output.shows_details() {
         let repeat = if plan.can_be_found() { ReplayHint::ByNumber } else { ReplayHint::BySeed };
-        reporter.problems(verdict, repeat, |symptom| explain_symptom(campaign, symptom, &summary.diagnoses));
+        reporter.problems(verdict, repeat, |symptom| explain_symptom(campaign, symptom));
     }
     reporter.show_vet(summary);
     if plan.schedule.until_new {
@@ -273,21 +272,14 @@ fn failed_run(plan: &Plan, symptom: &FindingGroup) -> Option<RunToShrink> {
     is_outcome.then(|| RunToShrink { test: planned.test.clone(), config, seed: *seed })
 }
 
-/// Returns the explanation of the run that shows a symptom. Notes in its trace when the failure became inevitable.
-fn explain_symptom(campaign: &Campaign, symptom: &FindingGroup, known: &Diagnoses) -> Option<Explanation> {
+/// Returns the explanation of the run that shows a symptom.
+fn explain_symptom(campaign: &Campaign, symptom: &FindingGroup) -> Option<Explanation> {
     let Campaign { plan, interrupted, .. } = campaign;
     if plan.schedule.verdict_only {
         return None;
     }
     let RunToShrink { test, config, seed } = failed_run(plan, symptom)?;
-    let RunResult { run, trace, .. } = &symptom.result;
-    let wrong_at = known.diagnosis(seed, &symptom.finding).and_then(Diagnosis::wrong_at);
-    let explanation = explain(&test, config, seed, run, wrong_at, plan.schedule.step_timeout, interrupted)?;
-    if let (Some(inevitable), Some(trace)) = (&explanation.inevitable, trace) {
-        // The note is an addition. A trace that is no longer there does not matter.
-        let _ = inevitable.note_in(trace);
-    }
-    Some(explanation)
+    explain(&test, config, seed, &symptom.result.run, plan.schedule.step_timeout, interrupted)
 }
 
 /// Repeats the run that shows a symptom, and returns the last lines that the solution has printed before it.

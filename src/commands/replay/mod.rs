@@ -47,9 +47,6 @@ pub(crate) fn run(
         return answer(args, arguments, &single);
     }
     let mut output = TraceOutput::open(args, color)?;
-    // A note replaces the file. That must not happen to a link such as `/dev/stdout`.
-    let is_whole = args.until.is_none() && args.prints.is_none() && output.view.is_plain();
-    let whole_trace = args.out.as_deref().filter(|path| is_whole && path.is_file() && !path.is_symlink());
     install_logger();
     let shows_fields = args.until.is_some();
     let is_short = shows_excerpt(args)?;
@@ -115,12 +112,7 @@ pub(crate) fn run(
     single.warn_if_changed(&result.run);
     let wanted = single.wanted(&result.run);
     let summary = diagnosed.filter(|_| first.as_ref() == Some(&result)).unwrap_or_else(|| single.diagnose(&result));
-    let explanation = if wanted.is_some() { None } else { single.explain(&result.run, summary.diagnosis_of(&result)) };
-    let inevitable = explanation.as_ref().and_then(|explanation| explanation.inevitable.as_ref());
-    if let (Some(inevitable), Some(trace)) = (inevitable, whole_trace) {
-        // The note is an addition, and the explanation says the same.
-        let _ = inevitable.note_in(trace);
-    }
+    let explanation = if wanted.is_some() { None } else { single.explain(&result.run) };
     single.solution.warn_of_untraced_prints();
     let mut verdict = Verdict::of_runs(&summary);
     let is_wanted = |symptom: &FindingGroup| Some(&symptom.finding) == wanted;

@@ -210,16 +210,8 @@ impl SingleRun {
     }
 
     /// Explains a failure.
-    pub(super) fn explain(&self, run: &Run, diagnosis: &Diagnosis) -> Option<Explanation> {
-        explain(
-            &self.test,
-            &self.config,
-            self.seed,
-            run,
-            diagnosis.wrong_at(),
-            self.step_timeout,
-            &AtomicBool::new(false),
-        )
+    pub(super) fn explain(&self, run: &Run) -> Option<Explanation> {
+        explain(&self.test, &self.config, self.seed, run, self.step_timeout, &AtomicBool::new(false))
     }
 
     pub(super) fn diagnoser(&self) -> Diagnoser<'_> {

@@ -85,7 +85,7 @@ fn draw(single: &SingleRun, run: Run, recording: DiagramSink, target: &PageDesti
     let focused = single.wanted(&run).map(|finding| run.focused_on(finding));
     let result = single.result(focused.unwrap_or(run));
     let diagnosis = single.locate(&result.run);
-    let explanation = single.explain(&result.run, &diagnosis);
+    let explanation = single.explain(&result.run);
     output::say(&if result.run.outcome.passed() {
         format!("passed {}, seed {}", result.test.path(), result.seed)
     } else {

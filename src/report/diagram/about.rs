@@ -5,10 +5,9 @@ use std::path::Path;
 use serde::Serialize;
 
 use crate::analysis::diagnosis::{Diagnosis, Location, Problem, possible_bugs};
-use crate::analysis::explain::{Explanation, PointOfNoReturn};
+use crate::analysis::explain::Explanation;
 use crate::report::ReplayCommand;
 use crate::report::description::{DetailLevel, FindingDescription};
-use crate::report::explanation::inevitable_text;
 use crate::report::failure::of_run;
 use crate::report::plain::plain;
 use crate::report::replay::{program, quoted};
@@ -54,29 +53,6 @@ struct DiagramFailure {
     lines: Vec<String>,
     /// The indices of log entries that the evidence refers to.
     indices: Vec<u64>,
-    /// Since when the run had to fail, if this is known.
-    inevitable: Option<NoReturn>,
-}
-
-/// The point of no return.
-#[derive(Serialize)]
-struct NoReturn {
-    /// The sentence.
-    text: String,
-    /// None if the run had to fail from the start.
-    at_us: Option<u64>,
-    /// The trace lines of the responsible step. Empty for a stored trace.
-    lines: Vec<String>,
-}
-
-impl NoReturn {
-    fn of(inevitable: &PointOfNoReturn) -> NoReturn {
-        let (at_us, lines) = match inevitable {
-            PointOfNoReturn::FromTheStart => (None, Vec::new()),
-            PointOfNoReturn::Since { at, lines } => (Some(at.as_micros()), lines.clone()),
-        };
-        NoReturn { text: inevitable_text(inevitable), at_us, lines }
-    }
 }
 
 /// A fact, and what the page needs to know about it.
@@ -122,11 +98,7 @@ impl RunDescription {
             plain(&FindingDescription { explanation, mistakes, ..run }.text(DetailLevel::Full, replay))
         });
         let lines = explanation.map_or_else(Vec::new, |explanation| explanation.cited.clone());
-        let inevitable = explanation.and_then(|explanation| explanation.inevitable.as_ref()).map(NoReturn::of);
-        let failure = |finding| DiagramFailure {
-            inevitable,
-            ..DiagramFailure::of(finding, diagnosis, block, lines, &result.wording.terms)
-        };
+        let failure = |finding| DiagramFailure::of(finding, diagnosis, block, lines, &result.wording.terms);
         RunDescription {
             test: result.test.path(),
             title: result.test.title.clone(),
@@ -151,7 +123,7 @@ impl RunDescription {
             DiagramFailure::of(finding, problem.diagnosis(), block.to_owned(), vec![], &result.wording.terms);
         // A trace only knows these for the run's outcome.
         if let Some(outcome) = self.failure.filter(|_| result.run.outcome.finding() == Some(finding)) {
-            (failure.lines, failure.inevitable) = (outcome.lines, outcome.inevitable);
+            failure.lines = outcome.lines;
         }
         RunDescription { title: result.test.title.clone(), failure: Some(failure), ..self }
     }
@@ -164,8 +136,6 @@ impl RunDescription {
         let folder = path.parent().and_then(Path::file_name).filter(|_| seed.is_some());
         let failure = failure_in(trace);
         let has_failed = tester_records(trace).any(|(_, record)| matches!(record, LineRecord::CheckFailed { .. }));
-        let inevitable =
-            PointOfNoReturn::noted_in(trace).map(|at| NoReturn::of(&PointOfNoReturn::Since { at, lines: vec![] }));
         RunDescription {
             test: folder.map_or_else(|| name.to_string(), |folder| folder.to_string_lossy().into_owned()),
             title: String::new(),
@@ -173,9 +143,8 @@ impl RunDescription {
             servers: servers_in(trace),
             outcome: if has_failed { "failed" } else { "passed" },
             command: format!("{} show {}", program(), quoted(&path.display().to_string())),
-            failure: failure.map(|(finding, lines)| DiagramFailure {
-                inevitable,
-                ..DiagramFailure::of(&finding, &Diagnosis::UNKNOWN, String::new(), lines, &Vocabulary::default())
+            failure: failure.map(|(finding, lines)| {
+                DiagramFailure::of(&finding, &Diagnosis::UNKNOWN, String::new(), lines, &Vocabulary::default())
             }),
         }
     }
@@ -202,7 +171,6 @@ impl DiagramFailure {
             block,
             lines,
             indices: FactReferences::in_facts(&finding.evidence).indices.into_iter().collect(),
-            inevitable: None,
         }
     }
 }

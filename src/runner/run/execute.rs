@@ -13,7 +13,7 @@ use super::run_result::Run;
 use super::unsupported::excuse;
 use super::{goroutines, panics};
 use crate::api::RunScope;
-use crate::sim::base::{Gid, Instant, Seed, SourceLocation, StreamSwitch, Streams, VirtualClock};
+use crate::sim::base::{Gid, Instant, Seed, SourceLocation, Streams, VirtualClock};
 use crate::sim::evidence::Fact;
 use crate::sim::executor::{ProgressCounter, ResourceLimits, Sim, Simulation};
 use crate::sim::trace::{Sink, TraceEvent};
@@ -34,19 +34,6 @@ pub(crate) fn run_once(
     pulse: Option<Arc<ProgressCounter>>,
 ) -> Run {
     perform(test, &config.into(), seed, listener, pulse, RunVariation::default()).run
-}
-
-/// Like [`run_once`], but with other random decisions from `turn` on, if there is one. `listener` decides when it comes.
-/// Also returns how many WebAssembly instructions a solution in Go has executed.
-pub(crate) fn run_measured(
-    test: &Test,
-    config: &RunConfig,
-    seed: Seed,
-    turn: Option<Arc<StreamSwitch>>,
-    listener: Rc<RefCell<dyn Sink>>,
-) -> (Run, u64) {
-    let played = perform(test, config, seed, Some(listener), None, RunVariation { turn, ..RunVariation::default() });
-    (played.run, played.instructions)
 }
 
 /// Like [`run_once`], but stops the run after the instant `until`.
@@ -86,8 +73,6 @@ struct ExecutedRun {
     run: Run,
     /// What the scenario has done.
     actions: Vec<RecordedAction>,
-    /// Number of WebAssembly instructions of a solution in Go.
-    instructions: u64,
     final_state: FinalState,
 }
 
@@ -96,8 +81,6 @@ struct ExecutedRun {
 struct RunVariation {
     /// Whether to record what the scenario does.
     records: bool,
-    /// Where the random decisions change.
-    turn: Option<Arc<StreamSwitch>>,
     /// The last instant that is of interest.
     until: Option<Instant>,
 }
@@ -136,7 +119,7 @@ fn perform(
     let test = &*with_schedule(test, config, seed);
     let stalling = goroutines::stalling(test, machine);
     let clock = Rc::new(VirtualClock::default());
-    let streams = Streams::turning(seed, variation.turn);
+    let streams = Streams::from(seed);
     // The course's tester checks the time limit when a test ends. A run that never ends is stopped at that limit.
     let limits = ResourceLimits { virtual_time: test.time_limit, ..ResourceLimits::default() };
     let simulation = Simulation::new(clock.clone(), streams.stream("scheduler"), limits, pulse.clone());
@@ -179,14 +162,13 @@ fn perform(
         vec![]
     };
     actions.extend(parts.deployment.first().recorded());
-    let instructions = sim.instructions();
     let (waits, goroutines) = (sim.shared::<Concurrency>().waits(), sim.shared::<Concurrency>().goroutines());
     let final_state = FinalState { waits, goroutines, gids: parts.deployment.gids(), callers };
 
     // The implementation's destructors run here, and can panic, too.
     let _ = panics::catch(|| drop(simulation));
     let _ = panics::catch(|| drop(parts));
-    ExecutedRun { run, actions, instructions, final_state }
+    ExecutedRun { run, actions, final_state }
 }
 
 /// Tells a student why the course's tests may never show a finding. Races, panics and traffic do not depend on the size.

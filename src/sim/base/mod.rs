@@ -23,8 +23,6 @@ mod shorten;
 mod source_location;
 #[cfg(not(target_family = "wasm"))]
 mod streams;
-#[cfg(not(target_family = "wasm"))]
-mod turn;
 
 pub(crate) use alive::AliveFlag;
 pub use command::Command;
@@ -57,5 +55,3 @@ pub(crate) use shorten::shortened;
 pub(crate) use source_location::SourceLocation;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use streams::Streams;
-#[cfg(not(target_family = "wasm"))]
-pub(crate) use turn::StreamSwitch;

@@ -4,8 +4,6 @@
 //! generator is fixed (xoshiro256++), and this module computes the draws itself. Tests pin the first draws.
 
 use std::ops::RangeInclusive;
-#[cfg(not(target_family = "wasm"))]
-use std::sync::Arc;
 use std::time::Duration;
 
 #[cfg(not(target_family = "wasm"))]
@@ -14,15 +12,13 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 #[cfg(not(target_family = "wasm"))]
-use super::{Seed, StreamSwitch};
+use super::Seed;
 
 /// A stream of random numbers. `Streams` creates those of a run.
 #[cfg(not(target_family = "wasm"))]
 #[derive(Clone, Debug)]
 pub struct Random {
     generator: Xoshiro256PlusPlus,
-    /// Where the stream changes, if this is still to come.
-    turn: Option<Arc<StreamSwitch>>,
 }
 
 /// The stream of a server that runs in WebAssembly. raftlab draws the numbers outside of the instance.
@@ -34,26 +30,11 @@ pub struct Random(pub(crate) fn() -> u64);
 impl Random {
     /// Creates a stream that starts at `seed`.
     pub fn new(seed: u64) -> Random {
-        Random { generator: Xoshiro256PlusPlus::seed_from_u64(seed), turn: None }
-    }
-
-    /// Lets the stream change at the turn, if there is one.
-    pub(super) fn turning(self, turn: Option<Arc<StreamSwitch>>) -> Random {
-        Random { turn, ..self }
-    }
-
-    /// Returns whether the stream changes with the next draw.
-    pub fn is_at_turn(&self) -> bool {
-        self.turn.as_ref().is_some_and(|turn| turn.has_come())
+        Random { generator: Xoshiro256PlusPlus::seed_from_u64(seed) }
     }
 
     /// Returns the next 64 random bits.
     pub fn bits(&mut self) -> u64 {
-        if self.is_at_turn()
-            && let Some(turn) = self.turn.take()
-        {
-            *self = turn.replacement(self.generator.next_u64()).stream("turn");
-        }
         self.generator.next_u64()
     }
 }

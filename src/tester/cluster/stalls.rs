@@ -220,9 +220,6 @@ impl StallState {
         if !line.is_multiple_of([1, 1, 2, 4][places % 4]) {
             return None;
         }
-        if let Some(random) = self.random.as_mut().filter(|random| random.is_at_turn()) {
-            self.salt = random.bits();
-        }
         let pass = *self.passes.entry((server, line)).and_modify(|pass| *pass += 1).or_insert(1);
         let bits = Seed(self.salt ^ line).of_run("", pass << 8 | server.number() as u64).0;
         let (is_harsh, earned) = (self.stalling == GoroutineStallLevel::Harsh, self.earned.of(server));

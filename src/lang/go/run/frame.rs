@@ -29,10 +29,8 @@ pub(super) enum FrameKind {
     Kill,
     /// A question for the stacks of all goroutines, because the server is stuck.
     Stacks,
-    /// How many numbers of `math/rand` to skip, so that the run continues differently.
-    Skip,
-    /// A new clerk.
-    Clerk,
+    /// A new clerk. The guest still knows a kind 9. Removing that would change its instruction counts, and so all runs.
+    Clerk = 10,
     /// An operation for a clerk.
     Operate,
     /// A question for the fields of the Raft, in the calibration run.

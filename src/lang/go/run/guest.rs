@@ -153,13 +153,6 @@ impl Mailbox {
         }
     }
 
-    /// Gives the server other random numbers from now on. Generators that it has created itself do not change.
-    pub(super) fn reseed(&mut self, seeds: [u64; 2]) {
-        [self.entropy, self.overshoot] = seeds.map(Random::new);
-        let count = self.entropy.between(1..=256) as u32;
-        self.frames.push_back(InputFrame { numbers: [count, 0, 0], ..InputFrame::new(FrameKind::Skip) });
-    }
-
     /// Lets the server work from `now` on, and receive one frame. An overloaded server receives all of them.
     pub(in crate::lang::go) fn begin(&mut self, now: Instant) {
         if self.wait.take().is_some() || self.clock.time == 0 {

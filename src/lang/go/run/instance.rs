@@ -95,7 +95,6 @@ pub(super) fn live(it: &Rc<impl GuestProcess>) {
         let instance = living.instance();
         loop {
             instance.wait().await;
-            instance.follow_turn();
             instance.begin();
             while !instance.work() {
                 instance.compute_until(instance.environment.now() + instance.slice_time()).await;
@@ -277,13 +276,6 @@ impl GoInstance {
                 Some(IdleState { until: None, .. }) if !has_news => self.bell.notified().await,
                 _ => return,
             }
-        }
-    }
-
-    /// Changes the instance's random numbers when those of the run change. It has derived its own from a seed.
-    fn follow_turn(&self) {
-        if self.environment.is_at_turn() {
-            self.guest.open().reseed([self.environment.random_bits(), self.environment.random_bits()]);
         }
     }
 

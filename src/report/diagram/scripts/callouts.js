@@ -11,8 +11,6 @@
     raftlab.drawFailure = frame => {
         const { failure } = frame.page;
         if (!failure) return;
-        const lost = failure.inevitable?.at_us;
-        if (lost && lost < failure.at) drawNoReturn(frame, lost, failure.at);
         const { step } = failure;
         if (step && step.at !== failure.at) drawInstant(frame, step.at, step.wrong ? "wrong step" : step.place, step.at < failure.at);
         drawInstant(frame, failure.at, "failure", step?.at > failure.at);
@@ -33,20 +31,6 @@
         const room = RADIUS + 7;
         return places.reduce((free, x) => x + room > free && x - room < free + length ? x + room : free, start);
     };
-
-    /** Draws a dashed line at the point of no return, and a bar from there to the failure. */
-    function drawNoReturn({ pen, colours, x, left, width, height, font }, from, to) {
-        const [start, end] = [Math.round(x(from)), Math.min(x(to), width)];
-        if (end < left || start > width) return;
-        const visible = Math.max(start, left);
-        pen.fillStyle = colours.accent;
-        pen.fillRect(visible, 16, end - visible, 2);
-        if (start >= left) for (let y = 16; y < height; y += 8) pen.fillRect(start, y, 1, 4);
-        pen.font = font(11, 600);
-        const text = "inevitable";
-        const length = pen.measureText(text).width;
-        if (end - visible > length + 8) pen.fillText(text, (visible + end - length) / 2, 13);
-    }
 
     /** Draws a line through all lanes at an instant. Of two flags, the earlier one stands left of its line. */
     function drawInstant({ pen, colours, x, left, width, height, font }, at, text, isEarlier) {

@@ -1,6 +1,6 @@
 // The failure of the run: the events that contradict each other, and the panel that explains them.
 {
-    const { Kind, Group, TESTER, CLIENTS, lowerBound, element, byId, clock } = raftlab;
+    const { Kind, TESTER, CLIENTS, lowerBound, element, byId, clock } = raftlab;
 
     const INSTANT = /(\d{3,}\.\d{6})/;
 
@@ -11,9 +11,9 @@
     ];
 
     class Failure {
-        constructor(trace, sources, { rule, title, at_us: at, began_us: began, evidence, locations, lines, servers, indices, block, inevitable }) {
+        constructor(trace, sources, { rule, title, at_us: at, began_us: began, evidence, locations, lines, servers, indices, block }) {
             /** `indices` are those of log entries that the evidence refers to. */
-            Object.assign(this, { trace, rule, title, evidence, servers, indices, block, inevitable });
+            Object.assign(this, { trace, rule, title, evidence, servers, indices, block });
             /** The instants that the evidence names for events that happened a little earlier. */
             this.effects = new Map();
             const cited = lines.map(line => find(trace, line)).filter(event => event >= 0);
@@ -263,20 +263,6 @@
         return [element("li", { className: "order" }, "In the order of their returns: ", ...steps)];
     }
 
-    /** Says since when the run had to fail, and names the responsible event. */
-    function pointOfNoReturn(page) {
-        const { trace, failure: { inevitable } } = page;
-        const item = element("li", {}, ...linked(inevitable.text, page));
-        // What a program prints causes nothing. After a panic, it is Go's stack, with raftlab's own frames.
-        const isDeed = event => event >= 0 && trace.groups[event] !== Group.OWN;
-        const events = inevitable.lines.map(line => find(trace, line)).filter(isDeed);
-        if (!events.length) return item;
-        const event = mostTelling(trace, events);
-        const properties = { type: "button", className: "step", onclick: () => page.select(event) };
-        item.append(": ", element("button", properties, raftlab.sentence(trace, event)));
-        return item;
-    }
-
     /** Shows the first source line of the report. */
     function firstLocation(page) {
         const { locations: [{ wrong, place, function: name, text, says }], step, points } = page.failure;
@@ -300,7 +286,6 @@
         const sentences = failure.evidence.map(({ text }) => element("li", {}, ...linked(text.replaceAll("\n", " · "), page)));
         if (failure.locations.length) sentences.unshift(firstLocation(page));
         if (failure.story) sentences.unshift(element("li", { id: "story" }, failure.story.join("\n")));
-        if (failure.inevitable) sentences.push(pointOfNoReturn(page));
         byId("evidence").replaceChildren(...sentences, ...attemptedOrder(page));
         byId("block").textContent = failure.block;
         byId("full-report").hidden = !failure.block;

@@ -8,4 +8,4 @@ mod record;
 mod round_trip;
 
 pub(crate) use line::TraceLine;
-pub(crate) use record::{INEVITABLE, LineRecord, tester_records};
+pub(crate) use record::{LineRecord, tester_records};

@@ -9,9 +9,6 @@ use super::line::{TraceLine, client, first_word, instant};
 use crate::sim::base::{CallerId, ClientId, Gid, Incarnation, Index, Instant, ServerId, Term};
 use crate::sim::trace::{Description, FINDING, ReplyDescription, TraceTopic};
 
-/// The first word of the line after which a run had to fail.
-pub(crate) const INEVITABLE: &str = "inevitable:";
-
 /// What a line says. The diagram's scripts read this as JSON, so they depend on the names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(tag = "kind", rename_all = "SCREAMING_SNAKE_CASE")]
@@ -24,7 +21,6 @@ pub(crate) enum LineRecord<'l> {
     Lifecycle { server: ServerId, change: Lifecycle },
     CheckFailed { text: &'l str },
     Finding { json: &'l str },
-    Inevitable,
     Leads,
     Follows,
     /// Each is a list such as `S0,S2`, or `none`.
@@ -132,7 +128,6 @@ fn of_tester(text: &str) -> Option<LineRecord<'_>> {
         "controller" => group(0, rest),
         "group" => rest.split_once(' ').and_then(|(gid, servers)| group(gid.parse().ok()?, servers)),
         "check" => Some(LineRecord::CheckFailed { text: rest.strip_prefix("failed: ")? }),
-        INEVITABLE => Some(LineRecord::Inevitable),
         _ if text == "no Raft on S0" => Some(LineRecord::NoRaft),
         // A server that calls another group is traced like a client.
         _ => message(CallerId::Server(word.parse().ok()?), rest),
