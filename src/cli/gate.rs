@@ -9,8 +9,8 @@ use crate::commands::gate;
 use crate::commands::gate::GateRequest;
 use crate::commands::gate::args::GateArgs;
 use crate::project::error::{CommandError, Exit};
-use crate::project::output::HeldOutput;
 use crate::project::solution::BuiltIn;
+use crate::report::console::HeldOutput;
 
 pub(super) fn run(args: GateArgs, arguments: &[OsString], own: BuiltIn<'_>) -> Result<Exit, CommandError> {
     let GateArgs { campaign, against, accept, search_budget, gate } = args;

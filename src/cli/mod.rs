@@ -39,6 +39,7 @@ use crate::project::cargo::forward::is_forwarded;
 use crate::project::error::{CommandError, Exit};
 use crate::project::output;
 use crate::project::solution::BuiltIn;
+use crate::report::console;
 use crate::tester::cluster::library::Library;
 use args::{Args, CliCommand};
 
@@ -76,7 +77,7 @@ fn command_line(own: BuiltIn<'_>) -> ExitCode {
         Err(failed) => Err(failed),
     };
     let exit = ended.unwrap_or_else(|CommandError { exit, message }| {
-        output::error(&message);
+        console::error(&message);
         exit
     });
     // A student's `main` can drop this function's result. `raftlab test` must fail anyway.
@@ -97,7 +98,7 @@ fn serve_a_grader() -> Option<ExitCode> {
         return Some(grading::task::run(task));
     }
     let error = become_confined()?;
-    output::error(&format!("cannot start a confined program: {error}"));
+    console::error(&format!("cannot start a confined program: {error}"));
     Some(Exit::Environment.into())
 }
 

@@ -8,7 +8,7 @@ use clap::Args as _;
 
 use crate::commands::campaign::args::TestArgs;
 use crate::project::error::CommandError;
-use crate::project::output;
+use crate::report::console;
 
 /// What becomes of a flag of `go test`.
 enum FlagTranslation {
@@ -111,10 +111,10 @@ impl TranslatedFlags {
             FlagTranslation::Switch(own) if flag.is_on()? => _ = self.switches.insert(own),
             FlagTranslation::Switch(own) => _ = self.switches.remove(own),
             FlagTranslation::Default(_) if flag.is_on()? => {}
-            FlagTranslation::Default(reason) => output::note(&format!("{typed}=false is left out: {reason}")),
+            FlagTranslation::Default(reason) => console::note(&format!("{typed}=false is left out: {reason}")),
             FlagTranslation::Needless(reason) => {
                 flag.value(rest)?;
-                output::note(&format!("{typed} is left out: {reason}"));
+                console::note(&format!("{typed} is left out: {reason}"));
             }
             FlagTranslation::Missing(advice) => {
                 return Err(CommandError::usage(format!(

@@ -3,8 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
-use indicatif::ProgressBar;
-
 use super::cached::CacheInputs;
 use crate::analysis::history::CodeVersion;
 use crate::lang::go::debugger::{GoProbes, LineProbe};
@@ -13,7 +11,7 @@ use crate::lang::go::{GoError, GoSolution, LoadedLab, Loader, PreparedLab, Progr
 use crate::lang::source::UsedFiles;
 use crate::project::dirs::hash_of;
 use crate::project::error::CommandError;
-use crate::project::output;
+use crate::report::console;
 use crate::runner::{OnDemandBuilder, PlannedTest, WorkUnits, this_program};
 use crate::tester::cluster::LabKind;
 use crate::tester::lab::Test;
@@ -24,8 +22,6 @@ pub(super) struct LazyGoBuilder {
     parts: BTreeMap<LabKind, LabBuild>,
     /// The notes that the user has seen. Most are about the Raft, which every part contains.
     notes: Mutex<BTreeSet<String>>,
-    /// The campaign's progress, above which notes appear.
-    progress: Mutex<Option<ProgressBar>>,
 }
 
 struct LabBuild {
@@ -51,12 +47,7 @@ impl LazyGoBuilder {
     /// Reads these parts, so that edits during the campaign do not change them.
     pub(crate) fn read(loader: &Loader<'_>, programs: &Programs, parts: &BTreeSet<LabKind>) -> LazyGoBuilder {
         let solution = loader.solution;
-        let mut builds = LazyGoBuilder {
-            programs: programs.clone(),
-            parts: BTreeMap::new(),
-            notes: Mutex::default(),
-            progress: Mutex::default(),
-        };
+        let mut builds = LazyGoBuilder { programs: programs.clone(), parts: BTreeMap::new(), notes: Mutex::default() };
         for part in parts {
             let prepared = loader.read(*part, &mut |note| builds.tell(note));
             let files = prepared.as_ref().map(PreparedLab::files).unwrap_or_default();
@@ -230,7 +221,7 @@ impl LazyGoBuilder {
         let part = &self.parts[&target];
         let mut prepared = open(part.prepared.as_ref().map_err(CommandError::clone)?);
         if open(&self.notes).insert(part.title.clone()) {
-            self.above_progress(|| output::say(&part.title));
+            console::say(&part.title);
         }
         let LoadedLab { digest, missing, names, .. } = prepared.load(&self.programs, &mut |note| self.tell(note))?;
         self.programs.learn_names(target, &names);
@@ -243,18 +234,7 @@ impl LazyGoBuilder {
 
     fn tell(&self, note: String) {
         if open(&self.notes).insert(note.clone()) {
-            self.above_progress(|| output::warning(&note));
-        }
-    }
-
-    pub(super) fn set_progress(&self, progress: ProgressBar) {
-        *open(&self.progress) = Some(progress);
-    }
-
-    fn above_progress(&self, print: impl FnOnce()) {
-        match &*open(&self.progress) {
-            Some(progress) => progress.suspend(print),
-            None => print(),
+            console::warning(&note);
         }
     }
 }

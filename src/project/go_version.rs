@@ -7,11 +7,11 @@ use super::new_go;
 use super::new_go::GoVersionFlaw;
 use crate::lang::go::{GoError, OWN_GO, Toolchain, advice, release_of};
 use crate::project::error::CommandError;
-use crate::project::output;
+use crate::report::console;
 
 /// Returns the Go for a solution in `folder`. `wanted` is the value of `--go-version`.
 pub(crate) fn choose(folder: &Path, wanted: Option<&str>) -> Result<Toolchain, CommandError> {
-    choose_with(folder, wanted, &|go| go.prepare(output::setting_up_go).map(|()| go.clone()))
+    choose_with(folder, wanted, &|go| go.prepare(console::setting_up_go).map(|()| go.clone()))
 }
 
 /// Like [`choose`]. If a version needs a check, `set_up` builds its compiler, and returns it with the cache that has this.
@@ -39,7 +39,7 @@ fn named(folder: &Path, wanted: &str, installed: Option<Toolchain>) -> Result<To
     let release = release_of(wanted)?.ok_or_else(|| {
         CommandError::usage(format!("--go-version {wanted}: expected a version of Go, such as {OWN_GO}"))
     })?;
-    output::note(&format!("selecting {release} through GOTOOLCHAIN; if it is missing, Go downloads it once"));
+    console::note(&format!("selecting {release} through GOTOOLCHAIN; if it is missing, Go downloads it once"));
     select(folder, &release).map_err(|mut failed| {
         if let Some(Toolchain { version, .. }) = installed.and_then(|installed| installed.supported().ok()) {
             failed.message +=
@@ -69,7 +69,7 @@ fn installed_or_own(folder: &Path, installed: Toolchain, set_up: new_go::SetUp<'
             )
         }
     };
-    output::note(&format!(
+    console::note(&format!(
         "{version} {problem}. So raftlab selects {OWN_GO} through GOTOOLCHAIN; if it is missing, Go downloads it once{more}"
     ));
     select(folder, OWN_GO)
@@ -77,7 +77,7 @@ fn installed_or_own(folder: &Path, installed: Toolchain, set_up: new_go::SetUp<'
 
 /// Returns raftlab's own version, unless Go cannot get it, or the solution's `go.mod` needs the `installed` one.
 fn tested_instead_of(installed: &Toolchain, folder: &Path) -> Option<Toolchain> {
-    output::note(&format!(
+    console::note(&format!(
         "raftlab does not know {} yet, so it tries {OWN_GO} through GOTOOLCHAIN; if it is missing, Go downloads it once",
         installed.version
     ));

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::error::{CommandError, Exit};
-use super::output;
+use crate::report::console;
 
 /// The first Ctrl-C stops the command in an orderly way. The second one ends the process immediately.
 pub(crate) fn stop_on_ctrl_c() -> Result<Arc<AtomicBool>, CommandError> {
@@ -14,7 +14,7 @@ pub(crate) fn stop_on_ctrl_c() -> Result<Arc<AtomicBool>, CommandError> {
         if flag.swap(true, Ordering::Relaxed) {
             std::process::exit(Exit::Interrupted as i32);
         }
-        output::say("\nstopping; another Ctrl-C ends raftlab at once");
+        console::say("\nstopping; another Ctrl-C ends raftlab at once");
     })
     .map_err(|error| CommandError::environment(format!("cannot listen for Ctrl-C: {error}")))?;
     Ok(interrupted)

@@ -35,7 +35,7 @@ pub(crate) mod partition;
 pub(crate) mod probed;
 pub(crate) mod probed_crate;
 #[cfg(feature = "go")]
-mod probed_go;
+pub(crate) mod probed_go;
 pub(crate) mod solution;
 pub(crate) mod student_crate;
 pub(crate) mod workers;

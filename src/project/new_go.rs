@@ -8,8 +8,8 @@ use std::{fs, io};
 
 use crate::lang::go::{GoError, GoSolution, IN_GO, Loader, Programs, Toolchain};
 use crate::project::dirs::cache::CACHE;
-use crate::project::output;
 use crate::report::blindness::blind_rules;
+use crate::report::console;
 use crate::runner::{CampaignResults, StoredCampaign};
 use crate::tester::cluster::LabKind;
 use crate::tester::rules::RuleSet;
@@ -80,7 +80,7 @@ pub(super) fn check(go: &Toolchain, set_up: SetUp<'_>) -> Result<(), GoVersionFl
         let ready =
             set_up(go).map_err(|trouble| GoVersionFlaw::new("raftlab cannot build its race detector", trouble))?;
         if !note(&ready, "checked").exists() {
-            output::say(&format!("checking {version} with raftlab's own reference; this happens once"));
+            console::say(&format!("checking {version} with raftlab's own reference; this happens once"));
             let verdict = verdict_of(&ready)?;
             let (name, text) = verdict.as_ref().map_or(("checked", ""), |flaw| ("rejected", &flaw.summary));
             for go in [go, &ready] {
@@ -90,7 +90,7 @@ pub(super) fn check(go: &Toolchain, set_up: SetUp<'_>) -> Result<(), GoVersionFl
             verdict.map_or(Ok(()), Err)?;
         }
     }
-    output::warning(&format!(
+    console::warning(&format!(
         "{version} is newer than this raftlab. A short check has passed, but raftlab is not tested with it"
     ));
     Ok(())

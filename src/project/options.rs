@@ -91,7 +91,7 @@ pub(crate) fn parse_year(text: &str) -> Result<Year, String> {
     let number =
         number.ok_or_else(|| format!("expected a year from {FIRST_YEAR} on, such as {}", Year::NEWEST.number()))?;
     if number > Year::NEWEST.number() {
-        super::output::warning(&format!(
+        crate::report::console::warning(&format!(
             "this raftlab does not know the labs of {number}, so it uses the {}",
             Year::NEWEST
         ));

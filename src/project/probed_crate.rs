@@ -3,7 +3,6 @@
 //! That copy is a program of its own. It is started as `raftlab replay`, with a variable that names a file with an [`ProbedRequest`]. It replaces that
 //! file with its answer. Both programs contain the same raftlab, so these messages can change in any release.
 
-use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -19,9 +18,11 @@ use crate::lang::source::{ExecutedLines, RustPackage};
 use crate::project::cargo::probed::{ProbedProgram, build, run_until};
 use crate::project::error::{CommandError, Exit};
 use crate::project::output;
+use crate::project::solution::ExecutionQuery;
+use crate::report::console;
 use crate::report::{TYPED_PROGRAM, typed_program};
 use crate::runner::{Finding, Run, RunConfig, RunRecord, RunResult};
-use crate::sim::base::{Seed, SourceLocation};
+use crate::sim::base::Seed;
 use crate::sim::trace::Digest;
 use crate::tester::lab::Test;
 
@@ -81,7 +82,6 @@ pub(crate) struct ProbedCrate {
     package: RustPackage,
     /// The options that select the same labs and rules.
     options: Vec<String>,
-    pub(crate) announces_build: bool,
 }
 
 /// A process has one crate, so it tries to build that once.
@@ -89,7 +89,7 @@ static BUILT: OnceLock<Result<ProbedProgram, String>> = OnceLock::new();
 
 impl ProbedCrate {
     pub(super) fn new(package: RustPackage, options: &[String]) -> ProbedCrate {
-        ProbedCrate { package, options: options.to_vec(), announces_build: true }
+        ProbedCrate { package, options: options.to_vec() }
     }
 
     fn command(
@@ -98,11 +98,7 @@ impl ProbedCrate {
         digest: Digest,
         gives_up: &dyn Fn() -> bool,
     ) -> io::Result<(Command, TempPath)> {
-        let announce = || {
-            if self.announces_build {
-                output::note("compiling a copy of your crate that records each statement");
-            }
-        };
+        let announce = || console::info("compiling a copy of your crate that records each statement");
         let built = BUILT.get_or_init(|| build(&self.package, &announce, gives_up).map_err(|error| error.to_string()));
         let built = built.as_ref().map_err(|reason| io::Error::other(reason.clone()))?;
         let order = ProbedRequest {
@@ -133,15 +129,8 @@ impl ProbedCrate {
         self.replay(started, (&result.test.path(), result.seed), config, gives_up)
     }
 
-    /// Returns which of these `lines` the runs of a test with these seeds execute.
-    pub(crate) fn executions(
-        &self,
-        test: &Test,
-        config: &RunConfig,
-        seeds: &[Seed],
-        lines: &BTreeSet<SourceLocation>,
-        gives_up: &dyn Fn() -> bool,
-    ) -> io::Result<Vec<ExecutedLines>> {
+    pub(super) fn executions(&self, query: &ExecutionQuery<'_>) -> io::Result<Vec<ExecutedLines>> {
+        let ExecutionQuery { test, config, seeds, lines, gives_up, .. } = *query;
         let lines = lines.iter().map(|place| (place.file.to_string(), place.line)).collect();
         let task = ProbedTask::Execute { seeds: seeds.iter().map(|seed| seed.0).collect(), lines };
         // The copy ignores the seed on its command line.

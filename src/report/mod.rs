@@ -37,6 +37,7 @@
 pub(crate) mod blindness;
 mod checklist;
 mod comparison;
+pub(crate) mod console;
 #[cfg(feature = "go")]
 pub(crate) mod coverage;
 pub(crate) mod debugger;

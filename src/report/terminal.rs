@@ -75,6 +75,8 @@ impl TerminalReporter {
             Some(_) => "{elapsed_precise} {wide_bar} {human_pos}/{human_len} runs{rate}{prefix}{msg}",
             None => "{elapsed_precise} {spinner} {human_pos} runs{rate}{msg}",
         }));
+        super::console::set_quiet(quiet);
+        super::console::set_bar(&progress);
         TerminalReporter {
             progress,
             replay,

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use super::locate::probed_crate;
 use super::plan::Plan;
 use crate::lang::source::ExecutedLines;
+use crate::project::solution::ExecutionQuery;
 use crate::sim::base::{Seed, SourceLocation};
 use crate::tester::lab::Test;
 
@@ -19,12 +19,15 @@ pub(crate) fn executions(
     lines: &BTreeSet<SourceLocation>,
     interrupted: &AtomicBool,
 ) -> Vec<ExecutedLines> {
-    let (config, gives_up) = (plan.config(), || interrupted.load(Ordering::Relaxed));
-    let in_rust = || probed_crate(plan)?.executions(test, &config, seeds, lines, &gives_up).ok();
-    let measured = if lines.is_empty() || seeds.is_empty() || gives_up() {
-        None
-    } else {
-        plan.solution.executions_in_go(test, &config, seeds, lines).or_else(in_rust)
-    };
-    measured.filter(|all| all.len() == seeds.len()).unwrap_or_else(|| vec![ExecutedLines::default(); seeds.len()])
+    let (config, gives_up) = (&plan.config(), &|| interrupted.load(Ordering::Relaxed));
+    let query = ExecutionQuery { test, config, seeds, lines, options: &plan.selection.options, gives_up };
+    if !lines.is_empty()
+        && !seeds.is_empty()
+        && !gives_up()
+        && let Some(measured) = plan.solution.executions(&query)
+        && measured.len() == seeds.len()
+    {
+        return measured;
+    }
+    vec![ExecutedLines::default(); seeds.len()]
 }

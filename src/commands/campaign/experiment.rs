@@ -34,7 +34,7 @@ type FailedTest<'a> = (Arc<Test>, &'a TestResults);
 
 /// One service on the reference Raft. Its runs are not stored, so they cannot be taken for the campaign's.
 pub(crate) struct ReferenceRaftTrial<'a> {
-    solution: Solution,
+    solution: Box<dyn Solution>,
     pub(crate) tests: Vec<FailedTest<'a>>,
     /// Number of further tests that have failed.
     pub(crate) left_out: usize,
@@ -82,7 +82,7 @@ impl<'a> ReferenceRaftTrial<'a> {
         let plan = &campaign.plan;
         let spec = CampaignSpec {
             tests: vec![PlannedTest { test: test.clone(), iterations: Some(runs_for(own)) }],
-            config: plan.config_of(&self.solution),
+            config: plan.config_of(&*self.solution),
             max_failures: None,
             time_budget: Some(TIME),
             ..plan.campaign()
@@ -91,7 +91,7 @@ impl<'a> ReferenceRaftTrial<'a> {
         progress.repeats_first = false;
         let traces = TraceDir::create(TraceOptions { keep: KeepTraces::Nothing, ..plan.storage.traces.clone() })?;
         let controls = CampaignControls { interrupted: campaign.interrupted.clone(), traces: Arc::new(traces) };
-        let options = SessionOptions { cache: plan.cache_of(&self.solution), ..SessionOptions::default() };
+        let options = SessionOptions { cache: plan.cache_of(&*self.solution), ..SessionOptions::default() };
         Ok(run_with(spec, progress, controls, options, &mut |_| {})?.tests.swap_remove(0))
     }
 }

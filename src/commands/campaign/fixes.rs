@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
 use super::executions::executions;
-use super::locate::probed_crate;
 use super::plan::Plan;
 use crate::analysis::diagnosis::{Diagnoser, Diagnoses, Location};
 use crate::analysis::history::{ProblemChange, ProblemTracker};
@@ -29,7 +28,7 @@ pub(super) fn verify_fix(
         tracker.note_unverified(place);
         return;
     }
-    let (probed, listing) = (probed_crate(plan), plan.solution.listing());
+    let (probed, listing) = (plan.solution.probed_crate(&plan.selection.options), plan.solution.listing());
     let diagnoser = Diagnoser {
         config: &plan.config(),
         listing: &listing,

@@ -14,8 +14,8 @@ use crate::lang::source::UsedFiles;
 use crate::project::dirs::history::earlier_campaigns;
 use crate::project::dirs::is_locked;
 use crate::project::dirs::problems::ProblemHistoryFile;
-use crate::project::output;
 use crate::project::solution::Solution;
+use crate::report::console;
 use crate::runner::{CampaignManifest, LOCK, MANIFEST, StoredCampaign, campaign_files};
 use crate::tester::lab::read_text;
 
@@ -43,13 +43,13 @@ pub(crate) struct HistoryStore {
 impl HistoryStore {
     /// The problem history is only a help, so a damaged one is no error. With `is_stored`, this command may write it.
     pub(crate) fn open(plan: &Plan, manifest: &CampaignManifest, is_stored: bool) -> HistoryStore {
-        let solution = &plan.solution;
+        let solution = &*plan.solution;
         let sources = solution.sources();
-        let file = record_file(sources.clone(), &solution.name, solution.has_reference_raft());
+        let file = record_file(sources.clone(), solution.name(), solution.has_reference_raft());
         let mut code = solution.code(&plan.selection.tests);
         code.tests = digests_of_tests(manifest);
         let read =
-            file.read(&code).inspect_err(|error| output::warning(&format!("earlier problems are unknown: {error}")));
+            file.read(&code).inspect_err(|error| console::warning(&format!("earlier problems are unknown: {error}")));
         let file = (is_stored && read.is_ok()).then_some(file);
         let stored = read.ok().flatten().unwrap_or_default();
         let mut history =
@@ -68,7 +68,7 @@ impl HistoryStore {
     }
 
     /// The same code with other data files is another program.
-    fn identify_data_files(&mut self, solution: &Solution) {
+    fn identify_data_files(&mut self, solution: &dyn Solution) {
         let versions = &mut self.record.data_files;
         self.data = versions.iter().position(|used| solution.changed_file(used).is_none()).unwrap_or(versions.len());
         if self.data == versions.len() {
@@ -82,7 +82,7 @@ impl HistoryStore {
     }
 
     /// Adds the campaigns that were killed. Without a stored record, it begins with the last ones. The newest comes first.
-    fn catch_up(&mut self, campaigns: &[StoredCampaign], solution: &Solution, manifest: &CampaignManifest) {
+    fn catch_up(&mut self, campaigns: &[StoredCampaign], solution: &dyn Solution, manifest: &CampaignManifest) {
         let shares_test = |other: &StoredCampaign| {
             other.manifest.tests.iter().any(|test| self.code.programs.contains_key(&test.info.path()))
         };
@@ -109,7 +109,7 @@ impl HistoryStore {
                 code.tests = digests_of_tests(&campaign.manifest);
             }
             if let Err(error) = self.add_stored(campaign, &code, is_newest) {
-                output::warning(&format!("the problems of {} are unknown: {error}", campaign.folder.display()));
+                console::warning(&format!("the problems of {} are unknown: {error}", campaign.folder.display()));
             }
         }
     }
@@ -128,7 +128,7 @@ impl HistoryStore {
     }
 
     /// Parsing a package in Rust takes a moment, so this waits until there is a problem.
-    fn read_functions(&mut self, solution: &Solution) {
+    fn read_functions(&mut self, solution: &dyn Solution) {
         if self.code.has_functions() {
             return;
         }
@@ -183,7 +183,7 @@ impl HistoryStore {
         is_complete: bool,
         is_interrupted: bool,
     ) -> HistoryChanges {
-        let solution = &plan.solution;
+        let solution = &*plan.solution;
         if summary.symptoms.all().next().is_some() {
             self.read_functions(solution);
         }
@@ -193,7 +193,7 @@ impl HistoryStore {
         self.record = record;
         self.record.data_files[self.data].add_all(&solution.used_files());
         if let Err(error) = self.store() {
-            output::warning(&format!("cannot store the problem history: {error}"));
+            console::warning(&format!("cannot store the problem history: {error}"));
         }
         changes
     }
@@ -233,7 +233,7 @@ fn digests_of_tests(manifest: &CampaignManifest) -> BTreeMap<String, String> {
 }
 
 /// Returns whether a campaign without a note has tested the code as it is now.
-fn has_same_code(campaign: &StoredCampaign, solution: &Solution, now: &CampaignManifest) -> bool {
+fn has_same_code(campaign: &StoredCampaign, solution: &dyn Solution, now: &CampaignManifest) -> bool {
     let Some(root) = solution.go_root() else {
         return campaign.manifest.program == now.program && campaign.manifest.implementation == now.implementation;
     };

@@ -10,7 +10,6 @@ use rayon::prelude::*;
 
 use super::plan::Plan;
 use crate::analysis::diagnosis::{DiagnosedResults, Diagnoser, Diagnoses, Problem};
-use crate::project::probed_crate::ProbedCrate;
 use crate::runner::{CampaignResults, Finding, FindingKind, RunResult};
 use crate::tester::lab::Test;
 
@@ -103,13 +102,6 @@ pub(crate) fn best_examples(summary: &DiagnosedResults, most: usize) -> Vec<Find
     unnamed.into_iter().take(most).chain(named).map(|symptom| (&symptom.result, &symptom.finding)).collect()
 }
 
-pub(super) fn probed_crate(plan: &Plan) -> Option<ProbedCrate> {
-    let mut copy = plan.solution.probed_crate(&plan.selection.options)?;
-    // A line would break the progress bar.
-    copy.announces_build = !plan.output.quiet && !plan.output.progress;
-    Some(copy)
-}
-
 fn lines_in_plan(plan: &Plan, examples: &[FindingInRun<'_>], interrupted: &AtomicBool) -> Diagnoses {
     // Reading the sources of a package in Rust takes a moment.
     if examples.is_empty() {
@@ -119,7 +111,7 @@ fn lines_in_plan(plan: &Plan, examples: &[FindingInRun<'_>], interrupted: &Atomi
     let gives_up = || interrupted.load(Ordering::Relaxed) && noticed.get_or_init(Instant::now).elapsed() >= GRACE;
     let config = &plan.config();
     let listing = &plan.solution.listing();
-    let probed = probed_crate(plan);
+    let probed = plan.solution.probed_crate(&plan.selection.options);
     let locator = Diagnoser {
         config,
         listing,

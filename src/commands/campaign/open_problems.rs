@@ -13,8 +13,8 @@ use crate::project::dirs::history::campaigns_of;
 use crate::project::dirs::runs::RUNS;
 use crate::project::error::CommandError;
 use crate::project::options::SolutionArgs;
-use crate::project::output;
-use crate::project::solution::{BuiltIn, Solution};
+use crate::project::solution::{BuiltIn, Solution, find_solution};
+use crate::report::console;
 use crate::runner::StoredCampaign;
 use crate::sim::base::OrderBy as _;
 
@@ -50,15 +50,15 @@ pub(crate) enum LastSeen {
 pub(crate) fn campaigns_here(own: BuiltIn<'_>) -> Vec<PathBuf> {
     let solution = match crate_here().unwrap_or(None).filter(|_| own.is_reference()) {
         Some(folder) => Crate::open(&folder).map(|found| (Some(found.folder), found.name)),
-        None => Solution::find(&SolutionArgs::default(), own).map(|found| (found.sources(), found.name)),
+        None => find_solution(&SolutionArgs::default(), own).map(|found| (found.sources(), found.name().to_owned())),
     };
     let Ok((Some(sources), name)) = solution else { return Vec::new() };
     campaigns_of(Path::new(RUNS), Some(&sources), &name).map(|campaign| campaign.folder).collect()
 }
 
 impl OpenProblems {
-    pub(crate) fn of(solution: &Solution) -> Result<OpenProblems, CommandError> {
-        OpenProblems::read(solution.sources(), &solution.name, solution.has_reference_raft())
+    pub(crate) fn of(solution: &dyn Solution) -> Result<OpenProblems, CommandError> {
+        OpenProblems::read(solution.sources(), solution.name(), solution.has_reference_raft())
     }
 
     /// The crate need not compile for this.
@@ -74,7 +74,7 @@ impl OpenProblems {
         let had_reference_raft = last.as_ref().is_some_and(|(campaign, _)| campaign.manifest.has_reference_raft());
         let read = record_file(sources, name, has_reference_raft || had_reference_raft).read(&CodeVersion::default());
         // The last campaign can still be shown.
-        let record = read.inspect_err(|error| output::warning(&format!("earlier problems are unknown: {error}")));
+        let record = read.inspect_err(|error| console::warning(&format!("earlier problems are unknown: {error}")));
         let follows_reference_raft = had_reference_raft && !has_reference_raft;
         let problems = OpenProblems { last, record: record.ok().flatten().unwrap_or_default(), follows_reference_raft };
         if problems.last.is_none() && problems.record.problems.is_empty() {

@@ -14,8 +14,8 @@ use crate::project::cached::{CacheInputs, CachedResults};
 use crate::project::dirs::{history, runs};
 use crate::project::error::CommandError;
 use crate::project::options::ReportOptions;
-use crate::project::output;
 use crate::project::solution::Solution;
+use crate::report::console;
 use crate::report::{PartsOutline, ReplayCommand};
 use crate::runner::{
     Cache, CampaignManifest, CampaignMode, CampaignSpec, PlannedTest, RuleSettings, RunConfig, SessionOptions, Slice,
@@ -30,7 +30,7 @@ pub(crate) const SEED: Seed = Seed(0x5eed);
 /// A campaign that is ready to run.
 pub(crate) struct Plan {
     /// The implementation under test.
-    pub(crate) solution: Solution,
+    pub(crate) solution: Box<dyn Solution>,
     pub(crate) selection: TestSelection,
     pub(crate) schedule: SchedulePlan,
     pub(crate) storage: StoragePlan,
@@ -181,7 +181,7 @@ impl SchedulePlan {
 impl OutputPlan {
     pub(crate) fn say(&self, text: &str) {
         if !self.quiet {
-            output::say(text);
+            console::say(text);
         }
     }
 
@@ -202,12 +202,13 @@ impl OutputPlan {
 
 impl Plan {
     pub(crate) fn config(&self) -> RunConfig {
-        self.config_of(&self.solution)
+        self.config_of(&*self.solution)
     }
 
     /// Returns the same settings for another implementation.
-    pub(crate) fn config_of(&self, solution: &Solution) -> RunConfig {
-        let config = RunConfig::new(solution.implementation.clone(), self.selection.rules).in_year(self.selection.labs);
+    pub(crate) fn config_of(&self, solution: &dyn Solution) -> RunConfig {
+        let config =
+            RunConfig::new(solution.implementation().clone(), self.selection.rules).in_year(self.selection.labs);
         let looks_for_problems = self.schedule.mode.looks_for_problems();
         let compares_steps = self.selection.rules.compare_all_steps() || looks_for_problems;
         config
@@ -218,11 +219,11 @@ impl Plan {
 
     pub(crate) fn manifest(&self) -> CampaignManifest {
         let mut manifest = CampaignManifest::new(&self.campaign(), &self.solution.full_name(), &self.selection.options);
-        manifest.program.extend(self.solution.program.as_deref());
+        manifest.program.extend(self.solution.program());
         manifest
     }
 
-    pub(crate) fn cache_of(&self, solution: &Solution) -> Option<Arc<dyn Cache>> {
+    pub(crate) fn cache_of(&self, solution: &dyn Solution) -> Option<Arc<dyn Cache>> {
         self.cache_with(solution.inputs()?, &self.config_of(solution))
     }
 
@@ -265,12 +266,11 @@ impl Plan {
             || self.campaign().is_search()
     }
 
-    /// Builds that are due during the campaign report to `bar`.
-    pub(crate) fn run_options(&self, bar: Option<indicatif::ProgressBar>) -> SessionOptions {
+    pub(crate) fn run_options(&self) -> SessionOptions {
         SessionOptions {
             skips_later_parts: self.schedule.budget == RunBudget::EqualWork { skips_later_parts: true },
             added: self.selection.added.clone(),
-            builder: self.solution.builder(bar),
+            builder: self.solution.builder(),
             cache: self.cache.clone(),
             ..SessionOptions::default()
         }
@@ -324,7 +324,7 @@ impl Plan {
             let _ = history::remember(&self.storage.traces.folder, &sources);
         }
         for warning in runs::in_submission(&sources, &self.storage.traces.folder) {
-            output::warning(&warning);
+            console::warning(&warning);
         }
     }
 

@@ -16,6 +16,7 @@ use crate::commands::campaign::steps::{Campaign, CampaignState, FinishedCampaign
 use crate::project::dirs::runs;
 use crate::project::error::CommandError;
 use crate::project::output;
+use crate::report::console;
 use crate::report::{JsonLinesWriter, NextGate, TerminalReporter, count, terminal_width, wrap};
 use crate::runner::{CampaignEvent, CampaignProgress, CampaignResults, RunResult};
 use crate::tester::cluster::LabKind;
@@ -102,7 +103,7 @@ impl CampaignRecorder {
             plan.output.verbose,
             plan.output.replay.clone(),
         )
-        .testing(&plan.solution.name)
+        .testing(plan.solution.name())
         .checking(plan.selection.rules.watching);
         if plan.output.progress_lines {
             reporter = reporter.with_progress_lines();
@@ -286,7 +287,7 @@ impl CampaignRecorder {
     /// Reports an error of raftlab. That does not change the verdict on the submission.
     pub(in crate::commands) fn unless_failed<T>(&mut self, result: Result<T, CommandError>) -> Option<T> {
         self.lost_something |= result.is_err();
-        result.inspect_err(|failed| output::error(&failed.message)).ok()
+        result.inspect_err(|failed| console::error(&failed.message)).ok()
     }
 }
 

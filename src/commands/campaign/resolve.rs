@@ -18,9 +18,10 @@ use crate::project::dirs::outputs;
 use crate::project::dirs::runs::RUNS;
 use crate::project::error::CommandError;
 use crate::project::options::{MessageFormat, PartitionOption, SeedChoice, SolutionArgs, split_lists};
-use crate::project::solution::{BuiltIn, Solution};
+use crate::project::partition;
+use crate::project::solution::{BuiltIn, Solution, find_solution};
 use crate::project::workers::workers;
-use crate::project::{output, partition};
+use crate::report::console;
 use crate::report::{PartsOutline, ReplayCommand, count};
 use crate::runner::{
     CampaignMode, CampaignStore, KeepTraces, PlannedTest, RuleSettings, Slice, StoreError, StoredCampaign, TraceOptions,
@@ -51,9 +52,9 @@ pub(crate) fn resolve(mut args: TestArgs, driver: CampaignCommand, own: BuiltIn<
     if let Some(Some(last)) = &last {
         last.fill(&mut args)?;
     }
-    let mut solution = Solution::find(&args.campaign.solution, own)?;
-    let added = added_tests(&args, driver, &solution)?;
-    let SelectedTests { tests, not_started, differences, screen } = select(&args, driver, &added, &solution)?;
+    let mut solution = find_solution(&args.campaign.solution, own)?;
+    let added = added_tests(&args, driver, &*solution)?;
+    let SelectedTests { tests, not_started, differences, screen } = select(&args, driver, &added, &*solution)?;
     check_outputs(&args, &tests)?;
     let slice = match args.campaign.partition {
         None => Slice::WHOLE,
@@ -73,10 +74,11 @@ pub(crate) fn resolve(mut args: TestArgs, driver: CampaignCommand, own: BuiltIn<
     let iterations = iterations(&args);
     // More workers than runs would only waste threads.
     let runs = slice.count(iterations).unwrap_or(u64::MAX).saturating_mul(tests.len() as u64).max(1);
-    let jobs = workers(args.campaign.jobs, solution.job_for(&tests)).min(usize::try_from(runs).unwrap_or(usize::MAX));
+    let jobs =
+        workers(args.campaign.jobs, solution.worker_for(&tests)).min(usize::try_from(runs).unwrap_or(usize::MAX));
     let arguments = selection(&args);
     let adds_x_tests = !added.is_empty() && !args.campaign.with_x_tests;
-    let wider_check = if driver == CampaignCommand::Test { wider_check(&args, &tests, &solution)? } else { None };
+    let wider_check = if driver == CampaignCommand::Test { wider_check(&args, &tests, &*solution)? } else { None };
     let solution_options =
         SolutionArgs { go_version: None, reference_raft: false, ..args.campaign.solution.clone() }.options();
     if let Some(file) = &args.campaign.coverage {
@@ -92,7 +94,7 @@ pub(crate) fn resolve(mut args: TestArgs, driver: CampaignCommand, own: BuiltIn<
         solution.measure_each_run();
     }
     solution.prepare(&tests, &mut args.campaign.solution, jobs)?;
-    let title = title(&tests, &args, driver, &solution.name, (seed, slice), jobs);
+    let title = title(&tests, &args, driver, solution.name(), (seed, slice), jobs);
     let keep = match args.campaign.traces {
         KeptTraces::All => KeepTraces::All,
         KeptTraces::Failed => KeepTraces::Failed,
@@ -254,7 +256,11 @@ fn selection(args: &TestArgs) -> Vec<String> {
 }
 
 /// Returns the arguments of a check that adds X tests to the parts of these tests, if it would add any that they lack.
-fn wider_check(args: &TestArgs, tests: &[Arc<Test>], solution: &Solution) -> Result<Option<Vec<String>>, CommandError> {
+fn wider_check(
+    args: &TestArgs,
+    tests: &[Arc<Test>],
+    solution: &dyn Solution,
+) -> Result<Option<Vec<String>>, CommandError> {
     if tests.iter().any(|test| !test.info.is_of_course()) {
         return Ok(None);
     }
@@ -282,7 +288,7 @@ fn iterations(args: &TestArgs) -> Option<u64> {
 }
 
 /// Returns the paths of the X tests that come with the named parts.
-fn added_tests(args: &TestArgs, driver: CampaignCommand, solution: &Solution) -> Result<Vec<String>, CommandError> {
+fn added_tests(args: &TestArgs, driver: CampaignCommand, solution: &dyn Solution) -> Result<Vec<String>, CommandError> {
     if driver == CampaignCommand::Test && !args.campaign.with_x_tests {
         return Ok(vec![]);
     }
@@ -305,7 +311,7 @@ fn select(
     args: &TestArgs,
     driver: CampaignCommand,
     added: &[String],
-    solution: &Solution,
+    solution: &dyn Solution,
 ) -> Result<SelectedTests, CommandError> {
     let filter = args.campaign.filter.as_deref().map(pattern).transpose()?;
     let mut tests = solution.select(&args.campaign.lab, &[&args.campaign.names, added].concat(), filter.as_ref())?;
@@ -327,7 +333,7 @@ fn select(
         solution.keep_edition(&mut tests, &args.campaign.names);
     }
     if !not_started.is_empty() {
-        output::say(&format!("not started: {}", not_started.join(" ")));
+        console::say(&format!("not started: {}", not_started.join(" ")));
     }
     if tests.is_empty() {
         let filter = args.campaign.filter.as_deref().unwrap_or_default();
@@ -354,7 +360,7 @@ fn select(
 }
 
 /// Names the parts that are left out because the student has not started them. Lab 2 and part 4C have two packages.
-fn not_started(all: &[Arc<Test>], left: &[Arc<Test>], solution: &Solution) -> Vec<String> {
+fn not_started(all: &[Arc<Test>], left: &[Arc<Test>], solution: &dyn Solution) -> Vec<String> {
     let is_left = |part: &str| left.iter().any(|test| test.info.part == part);
     let name = |test: &Arc<Test>| {
         if !is_left(&test.info.part) {

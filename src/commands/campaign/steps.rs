@@ -16,7 +16,7 @@ use crate::analysis::diagnosis::DiagnosedResults;
 use crate::analysis::history::ProblemTracker;
 use crate::project::error::CommandError;
 use crate::project::interrupt::stop_on_signals;
-use crate::project::output;
+use crate::report::console;
 use crate::runner::{
     CampaignControls, CampaignEnding, CampaignManifest, CampaignProgress, CampaignResults, MANIFEST, RunResult,
     SessionOptions, TraceDir,
@@ -76,13 +76,12 @@ impl PreparedCampaign {
         }
         let first =
             revisit.as_ref().and_then(ProblemRerunPlan::first_test).map(|test| plan.selection.tests[test].test.clone());
-        let shows_progress = plan.output.progress && !plan.output.quiet && plan.solution.is_in_go();
-        let spinner = shows_progress.then(|| output::spinner("compiling"));
-        plan.solution.builder(spinner.clone());
+        let shows_progress = plan.output.progress && !plan.output.quiet && plan.solution.builder().is_some();
+        let spinner = shows_progress.then(|| console::spinner("compiling"));
         let built = plan.build(first.as_slice());
         spinner.inspect(ProgressBar::finish_and_clear);
         built?;
-        plan.cache = plan.cache_of(&plan.solution);
+        plan.cache = plan.cache_of(&*plan.solution);
         Ok(PreparedCampaign { plan, history, tracker, revisit })
     }
 
@@ -116,10 +115,9 @@ impl Campaign {
         CampaignControls { interrupted: self.interrupted.clone(), traces: self.traces.clone() }
     }
 
-    /// Builds that are due during the runs report to `bar`.
-    pub(crate) fn options(&self, bar: ProgressBar) -> SessionOptions {
+    pub(crate) fn options(&self) -> SessionOptions {
         // A limit on failures must also count those that only the slow machine shows.
-        SessionOptions { holds_runs: self.plan.schedule.max_failures.is_none(), ..self.plan.run_options(Some(bar)) }
+        SessionOptions { holds_runs: self.plan.schedule.max_failures.is_none(), ..self.plan.run_options() }
     }
 
     /// Adds to the engine's summary what only the solution knows.

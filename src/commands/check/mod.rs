@@ -22,7 +22,7 @@ pub(crate) fn run(plan: Plan) -> Result<CommandOutcome, CommandError> {
     let (campaign, start) = prepared.open(&mut |_| {})?;
     let plan = &campaign.plan;
     let (mut recorder, progress) = CampaignRecorder::begin(plan, start);
-    let options = campaign.options(recorder.reporter.bar());
+    let options = campaign.options();
     let mut check = CheckDriver {
         campaign: &campaign,
         answers: revisit.map(|revisit| FixAnnouncer::announce(plan, revisit, &recorder.reporter)),

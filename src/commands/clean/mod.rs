@@ -6,7 +6,7 @@ use indicatif::HumanBytes;
 
 use crate::project::dirs::{CleanResult, cache, clean};
 use crate::project::error::{CommandError, Exit};
-use crate::project::output;
+use crate::report::console;
 use args::CleanArgs;
 
 pub(crate) fn run(args: &CleanArgs) -> Result<Exit, CommandError> {
@@ -28,22 +28,22 @@ pub(crate) fn run(args: &CleanArgs) -> Result<Exit, CommandError> {
     for CleanResult { path, bytes, is_in_use, is_copy, error } in &all {
         let path = path.display();
         if *bytes > 0 {
-            output::say(&format!("{verb} {} from {path}", HumanBytes(*bytes)));
+            console::say(&format!("{verb} {} from {path}", HumanBytes(*bytes)));
         }
         if *is_in_use {
-            output::say(&format!("keeping the files in {path} that a running raftlab uses"));
+            console::say(&format!("keeping the files in {path} that a running raftlab uses"));
         }
         if *is_copy {
-            output::say(&format!("keeping {path}, because raftlab did not create it under this name"));
+            console::say(&format!("keeping {path}, because raftlab did not create it under this name"));
         }
         if let Some(error) = error {
-            output::error(&format!("cannot remove all files in {path}: {error}; check their permissions"));
+            console::error(&format!("cannot remove all files in {path}: {error}; check their permissions"));
             exit = Exit::Environment;
         }
     }
     match all.iter().map(|cleaned| cleaned.bytes).sum() {
-        0 => output::say(&format!("{verb} nothing")),
-        total => output::say(&format!("{verb} {} in all", HumanBytes(total))),
+        0 => console::say(&format!("{verb} nothing")),
+        total => console::say(&format!("{verb} {} in all", HumanBytes(total))),
     }
     Ok(exit)
 }

@@ -5,7 +5,7 @@ use crate::analysis::verdict::Verdict;
 use crate::commands::campaign::experiment::ReferenceRaftTrial;
 use crate::commands::campaign::steps::Campaign;
 use crate::project::error::CommandError;
-use crate::project::output;
+use crate::report::console;
 use crate::report::{ReplayCommand, count, experiment_line, experiment_text};
 use crate::runner::CampaignManifest;
 
@@ -18,7 +18,7 @@ pub(super) fn run(campaign: &Campaign, verdict: &Verdict<'_>) -> Vec<String> {
     if experiments.is_empty() || is_unwritten || campaign.is_interrupted() {
         return counts;
     }
-    output::say("\nIs it your Raft or your service? Trying the reference Raft; Ctrl-C skips this");
+    console::say("\nIs it your Raft or your service? Trying the reference Raft; Ctrl-C skips this");
     for experiment in experiments {
         let shown = show(campaign, experiment, &mut counts);
         // Ctrl-C also ends Go's compiler, which is no error of the solution.
@@ -26,7 +26,7 @@ pub(super) fn run(campaign: &Campaign, verdict: &Verdict<'_>) -> Vec<String> {
             break;
         }
         if let Err(failed) = shown {
-            output::note(&format!("  {}", failed.message));
+            console::note(&format!("  {}", failed.message));
         }
     }
     counts
@@ -45,13 +45,13 @@ fn show(
     for test @ (_, own) in &experiment.tests {
         let reference = experiment.run(campaign, test).map_err(CommandError::environment)?;
         if reference.played > 0 {
-            output::say(&experiment_text(own, &reference, &replay));
+            console::say(&experiment_text(own, &reference, &replay));
             counts.push(experiment_line(own, &reference));
         }
     }
     if experiment.left_out > 0 {
         let others = count(experiment.left_out as u64, "other failed test");
-        output::say(&format!("  not tried: {others}; add --reference-raft to run all"));
+        console::say(&format!("  not tried: {others}; add --reference-raft to run all"));
     }
     Ok(())
 }

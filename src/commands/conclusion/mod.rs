@@ -20,7 +20,7 @@ use crate::commands::campaign::until_new;
 use crate::lang::source::Listing;
 use crate::project::dirs::runs;
 use crate::project::error::{CommandError, Exit};
-use crate::project::output;
+use crate::report::console;
 use crate::report::list::ReplayHint;
 use crate::report::{
     GateChanges, Heading, JsonLinesWriter, LastPrints, NextGate, NextSteps, ProblemPage, ReportInput, Summary,
@@ -79,7 +79,7 @@ pub(crate) fn conclude(outcome: CommandOutcome, resume: Option<ResumeCommand>) -
     if plan.output.quiet {
         recorder.reporter.show_results(verdict, Some((recorder.before, finished.elapsed)), Some(&campaign.traces));
         if let Some(next) = &next_gate {
-            output::say(&next.line());
+            console::say(&next.line());
         }
     } else {
         show_summary(&campaign, &finished, verdict, &recorder, heading(plan, extent, gate), resume, next_gate.as_ref());
@@ -87,7 +87,7 @@ pub(crate) fn conclude(outcome: CommandOutcome, resume: Option<ResumeCommand>) -
     // Scripts read the verdict of a comparison from the last line.
     let tested = plan.solution.full_name();
     match &last_line {
-        Some(verdict) => output::say(&format!("{verdict} · tested {tested}")),
+        Some(verdict) => console::say(&format!("{verdict} · tested {tested}")),
         None if plan.output.shows_details() => recorder.reporter.begin(&format!("tested {tested}")),
         None => plan.solution.say_if_reference(),
     }
@@ -226,7 +226,7 @@ fn show_summary(
             gate: next_gate,
         },
     };
-    output::say(&format!("\n{}", answer.text()));
+    console::say(&format!("\n{}", answer.text()));
 }
 
 /// Names the parts that `raftlab test` without names has left out. A check has a table for that.
@@ -245,7 +245,9 @@ fn write_coverage(file: &Path, profile: &str, reporter: &TerminalReporter) -> bo
     let written = runs::prepare_coverage(file).and_then(|()| write_whole(file, profile.as_bytes()));
     match &written {
         Ok(()) => reporter.begin(&format!("to see it, within your module: go tool cover -html={name}")),
-        Err(error) => output::error(&format!("cannot write {name}: {error}; choose another file with --coverage=FILE")),
+        Err(error) => {
+            console::error(&format!("cannot write {name}: {error}; choose another file with --coverage=FILE"))
+        }
     }
     written.is_ok()
 }
@@ -254,7 +256,7 @@ fn write_coverage(file: &Path, profile: &str, reporter: &TerminalReporter) -> bo
 fn exit(campaign: &Campaign, recorder: &CampaignRecorder, status: CampaignStatus) -> Exit {
     let json_error = recorder.json.as_ref().and_then(JsonLinesWriter::error);
     if let Some(error) = json_error {
-        output::warning(&format!("cannot write JSON to stdout: {error}; the summary above is complete"));
+        console::warning(&format!("cannot write JSON to stdout: {error}; the summary above is complete"));
     }
     match Exit::of(status) {
         _ if campaign.is_interrupted() => Exit::Interrupted,
@@ -302,11 +304,11 @@ fn shrink_problems(campaign: &Campaign, verdict: &Verdict<'_>) {
     let causes = verdict.problems.iter().filter_map(|problem| failed_run(plan, problem.lead())).take(SHRUNK);
     for failed in causes.take_while(|_| !campaign.is_interrupted()) {
         let (test, seed) = (failed.test.path(), failed.seed);
-        output::say(&format!("\nshrinking {test} --seed {seed}"));
+        console::say(&format!("\nshrinking {test} --seed {seed}"));
         if let Err(error) =
             shrink_to(&ShrunkTestPath::Folder(folder), &failed, &effort, plan.solution.has_reference_raft())
         {
-            output::warning(&error.message);
+            console::warning(&error.message);
         }
     }
 }

@@ -16,6 +16,7 @@ use crate::project::options::LabArgs;
 use crate::project::output;
 use crate::project::solution::{lab_of, located};
 use crate::report::blindness::blind_rules;
+use crate::report::console;
 use crate::report::vet_text;
 use crate::runner::{CampaignResults, RuleSettings, RunConfig, RunResult, run_once};
 use crate::sim::base::Seed;
@@ -48,7 +49,7 @@ pub(crate) fn run(args: DoctorArgs) -> Result<Exit, CommandError> {
     if targets.is_empty() {
         return print_draft(&undefined);
     }
-    loader.prepare(output::setting_up_go)?;
+    loader.prepare(console::setting_up_go)?;
     let (mut is_well, mut notes, mut shown) = (true, Vec::new(), None);
     let mut is_complete = true;
     let mut has_seen_all = true;

@@ -34,7 +34,7 @@ pub(super) struct Base {
 }
 
 enum BaseProgram {
-    Go(Box<Solution>),
+    Go(Box<dyn Solution>),
     Rust { old: Box<OldCrate>, has_same_code: bool },
 }
 
@@ -84,13 +84,13 @@ impl Base {
         if !started.is_empty() {
             solution.prepare(&started, &mut SolutionArgs::default(), plan.schedule.jobs)?;
         }
-        let cache = plan.cache_of(&solution);
-        Ok(Some(Base { revision, program: BaseProgram::Go(Box::new(solution)), cache, checkout }))
+        let cache = plan.cache_of(&*solution);
+        Ok(Some(Base { revision, program: BaseProgram::Go(solution), cache, checkout }))
     }
 
-    fn in_go(&self) -> Option<&Solution> {
+    fn in_go(&self) -> Option<&dyn Solution> {
         match &self.program {
-            BaseProgram::Go(solution) => Some(solution),
+            BaseProgram::Go(solution) => Some(&**solution),
             BaseProgram::Rust { .. } => None,
         }
     }

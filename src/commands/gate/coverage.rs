@@ -54,7 +54,7 @@ impl CoverageCounter {
             return;
         }
         self.reach.unmeasured_runs += runs.endless;
-        let sample = if plan.solution.is_in_go() { usize::MAX } else { SAMPLE };
+        let sample = if plan.solution.measures_each_run() { usize::MAX } else { SAMPLE };
         for (most, is_optional) in [(sample, false), (usize::MAX, true)] {
             for planned in &plan.selection.tests {
                 let test = &planned.test;

@@ -49,7 +49,7 @@ use crate::commands::campaign::steps::PreparedCampaign;
 use crate::commands::campaign::thresholds;
 use crate::project::dirs::repository::Repository;
 use crate::project::error::CommandError;
-use crate::project::output::HeldOutput;
+use crate::report::console::HeldOutput;
 
 /// `held` has the messages so far. They follow the first line, which names the base.
 pub(crate) fn run(mut plan: Plan, request: &GateRequest, held: HeldOutput) -> Result<CommandOutcome, CommandError> {

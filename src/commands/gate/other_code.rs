@@ -132,7 +132,7 @@ impl CodeFiles {
         let mut sources = BTreeSet::new();
         if let Some(files) = &version.crate_files {
             sources.extend(files.inputs_and_manifests().iter().filter_map(|file| version.repository.name_of(file)));
-        } else if !plan.solution.has_go_adapter() {
+        } else if plan.solution.course_repository().is_some_and(|repository| !repository.has_adapter()) {
             sources.extend(listing.names().map(|name| listing.path_in_repository(name)));
         }
         // Libraries often include their README as documentation.

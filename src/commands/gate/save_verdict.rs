@@ -12,7 +12,7 @@ use crate::analysis::verdict::CampaignStatus;
 use crate::commands::campaign::plan::Plan;
 use crate::commands::campaign::recorder::CommandOutcome;
 use crate::project::error::CommandError;
-use crate::project::output;
+use crate::report::console;
 use crate::runner::Slice;
 
 /// A later gate runs a test often enough to expect this many runs with its regression. It then misses that regression less
@@ -74,7 +74,7 @@ fn is_thorough(plan: &Plan, bases: &ChosenBases) -> bool {
     for planned in &plan.selection.tests {
         let (path, needed) = (planned.test.path(), bases.runs_for_regression(&planned.test.path()));
         if planned.iterations < Some(needed) {
-            output::warning(&format!(
+            console::warning(&format!(
                 "the gate does not remember this pass, because it takes {needed} runs of {path} to rule out the regression that it reported earlier. Leave out --iterations and --resume"
             ));
             return false;

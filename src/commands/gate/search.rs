@@ -57,7 +57,7 @@ impl ChangedCodeSearch {
             }
         }
         // In Rust, a copy of the crate plays each run again to measure it.
-        let plays: WorkUnits = if plan.solution.is_in_go() { 1 } else { 2 };
+        let plays: WorkUnits = if plan.solution.measures_each_run() { 1 } else { 2 };
         let spent = self.spent.iter().map(|spent| spent.work).fold(0, WorkUnits::saturating_add);
         let mut left = (self.budget.saturating_sub(other_work) / plays).saturating_sub(spent).min(ROUND_WORK);
         let mut round = vec![0; self.spent.len()];
@@ -90,7 +90,7 @@ impl ChangedCodeSearch {
         if self.spent.iter().all(|spent| spent.runs == 0) {
             reporter.begin("no regression so far; running more seeds of the tests that execute your change");
         }
-        let settings = (campaign.controls(), campaign.options(reporter.bar()));
+        let settings = (campaign.controls(), campaign.options());
         let played = extend(plan.campaign(), &mut finished.summary, round, settings, &mut |event| {
             recorder.keep(plan, &event);
             if let CampaignEvent::RunFinished(result, _) = event {

@@ -14,7 +14,7 @@ use crate::commands::campaign::plan::Plan;
 use crate::commands::campaign::steps::Campaign;
 use crate::commands::test::baseline::{HERE, with_program};
 use crate::project::error::CommandError;
-use crate::project::output;
+use crate::report::console;
 use crate::runner::{
     CampaignManifest, CampaignProgress, CampaignResults, CampaignSpec, Finding, NOT_WRITTEN, PlannedTest, Run,
     RunOutcome, RunResult,
@@ -78,7 +78,7 @@ impl<'a> OldAndNewRuns<'a> {
         let name = bases.name(plan);
         // Go refuses an empty solution before its first run.
         if runs.count > 0 && runs.unwritten == runs.count && !plan.solution.is_in_go() {
-            output::warning(&format!("not compared with {name}: each run ends at code that is not written yet"));
+            console::warning(&format!("not compared with {name}: each run ends at code that is not written yet"));
             return Ok(None);
         }
         if runs.count > 0 && summary.tests.iter().all(|test| test.cached == test.played) {
@@ -146,7 +146,7 @@ fn base_runs(campaign: &Campaign, bases: &ChosenBases, name: &str) -> Result<Opt
         warn_of_no_comparison(name, "no longer compiles");
         return Ok(None);
     }
-    let mut manifest = CampaignManifest::new(&spec, &plan.solution.name, &plan.selection.options);
+    let mut manifest = CampaignManifest::new(&spec, plan.solution.name(), &plan.selection.options);
     manifest.program += name;
     let mut collector = BaselineBuilder::new(manifest);
     for planned in &not_started {
@@ -197,5 +197,5 @@ fn add_unwritten_runs(collector: &mut BaselineBuilder, planned: &PlannedTest, pl
 }
 
 fn warn_of_no_comparison(name: &str, reason: &str) {
-    output::warning(&format!("{name} {reason}, so nothing is compared, and every error fails the gate"));
+    console::warning(&format!("{name} {reason}, so nothing is compared, and every error fails the gate"));
 }

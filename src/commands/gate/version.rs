@@ -17,7 +17,7 @@ use crate::project::cargo::files::CrateFiles;
 use crate::project::dirs::repository::Repository;
 use crate::project::dirs::snapshot::WorkTreeSnapshot;
 use crate::project::error::CommandError;
-use crate::project::output;
+use crate::report::console;
 use crate::runner::Cache;
 
 pub(super) struct CurrentVersion {
@@ -134,7 +134,7 @@ impl CurrentVersion {
         // An edit after the snapshot does no harm, because the snapshot still has the code that ran.
         let is_in_between = |file: &&PathBuf| modified(file) > built && modified(file) <= Some(self.taken);
         let Some(edited) = files.inputs().iter().find(is_in_between) else { return true };
-        output::warning(&format!(
+        console::warning(&format!(
             "{} changed after this program was built, so the gate does not remember this pass. Run it again",
             edited.display()
         ));

@@ -22,9 +22,9 @@ use rayon::prelude::*;
 use super::traces::view;
 use crate::commands::colour::ColorChoice;
 use crate::project::error::{CommandError, Exit};
-use crate::project::output;
 use crate::project::solution::BuiltIn;
 use crate::project::workers::cores;
+use crate::report::console;
 use crate::report::quoted;
 use args::GrepArgs;
 use pattern::Pattern;
@@ -52,7 +52,7 @@ pub(crate) fn run(args: &GrepArgs, color: ColorChoice, own: BuiltIn<'_>) -> Resu
             }
             is_whole &= read.is_ok();
             if let Some(error) = read.err().filter(|_| !args.no_messages) {
-                output::warning(&format!("cannot read {} to its end: {error}", trace.path.display()));
+                console::warning(&format!("cannot read {} to its end: {error}", trace.path.display()));
             }
             if args.quiet && matches > 0 {
                 return Ok(Exit::Passed);
@@ -68,10 +68,10 @@ pub(crate) fn run(args: &GrepArgs, color: ColorChoice, own: BuiltIn<'_>) -> Resu
         }
     }
     if !args.quiet && args.max_count != Some(0) {
-        tally.sentence().inspect(|sentence| output::say(sentence));
+        tally.sentence().inspect(|sentence| console::say(sentence));
     }
     if let Some(own) = pattern.in_own_syntax.as_ref().filter(|_| !has_matched) {
-        output::note(&format!(
+        console::note(&format!(
             "nothing matched, but the pattern looks like grep's basic syntax. raftlab reads patterns as `grep -E` does, so try {}",
             quoted(own)
         ));

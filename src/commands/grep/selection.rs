@@ -12,8 +12,8 @@ use crate::project::dirs::history::newest_campaign;
 use crate::project::dirs::runs::RUNS;
 use crate::project::error::CommandError;
 use crate::project::options::split_lists;
-use crate::project::output;
 use crate::project::solution::BuiltIn;
+use crate::report::console;
 use crate::report::count;
 use crate::runner::{CampaignResults, RunResult, StoredCampaign};
 use crate::tester::lab::{SelectError, TestInfo, select_stored};
@@ -67,7 +67,7 @@ fn warn_of_runs_without_traces(args: &GrepArgs, campaigns: &[&StoredCampaign], n
         });
     }
     if missing > 0 && !args.no_messages {
-        output::warning(&format!(
+        console::warning(&format!(
             "cannot search {missing} of {}, because they have no trace. `raftlab replay TEST --seed SEED` prints any run",
             count(runs, "run")
         ));
@@ -103,7 +103,7 @@ fn default_campaign(names: &[String], own: BuiltIn<'_>) -> Result<PathBuf, Comma
         (Some(local), Some(last)) if !has_number => {
             if real_path(&local) != real_path(&last) {
                 let (local, last) = (local.display(), last.display());
-                output::note(&format!("searching {local}. The last campaign of this solution is {last}"));
+                console::note(&format!("searching {local}. The last campaign of this solution is {last}"));
             }
             Ok(local)
         }
@@ -188,7 +188,7 @@ fn traces_of_problem(number: usize, campaigns: &[StoredCampaign]) -> Result<Vec<
     let missing = runs - traces.iter().filter(|trace| trace.is_file()).count() as u64;
     let unsearched =
         if missing > 0 { format!(", of which {missing} cannot be searched without a trace") } else { String::new() };
-    output::note(&format!("problem {number} is in {}{unsearched}", count(runs, "run")));
+    console::note(&format!("problem {number} is in {}{unsearched}", count(runs, "run")));
     Ok(traces)
 }
 

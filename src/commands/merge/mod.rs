@@ -7,7 +7,7 @@ use crate::analysis::verdict::{CampaignStatus, Verdict};
 use crate::project::dirs::runs;
 use crate::project::error::{CommandError, Exit, wrong};
 use crate::project::options::MessageFormat;
-use crate::project::output;
+use crate::report::console;
 use crate::report::{JsonLinesWriter, ReplayCommand, TerminalReporter};
 use crate::runner::{MergedCampaign, StoreError};
 use crate::tester::rules::RuleSet;
@@ -40,7 +40,7 @@ pub(crate) fn run(args: &MergeArgs) -> Result<Exit, CommandError> {
 fn say_what_is_wrong(merged: &MergedCampaign, status: CampaignStatus) -> Exit {
     for contradiction in &merged.contradictions {
         let [one, other] = &contradiction.folders;
-        output::error(&format!(
+        console::error(&format!(
             "iteration {} of {} differs between {} and {}: something other than the seed influences it",
             contradiction.iteration,
             contradiction.test,
@@ -49,9 +49,9 @@ fn say_what_is_wrong(merged: &MergedCampaign, status: CampaignStatus) -> Exit {
         ));
     }
     if merged.doubled > 0 {
-        output::warning(&format!("{} runs were done twice, with the same result", merged.doubled));
+        console::warning(&format!("{} runs were done twice, with the same result", merged.doubled));
     }
-    merged.missing.iter().for_each(|text| output::error(text));
+    merged.missing.iter().for_each(|text| console::error(text));
     let whole = merged.missing.is_empty() && merged.contradictions.is_empty();
     match Exit::of(status) {
         Exit::Passed if !whole => Exit::Environment,

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::write;
 use crate::project::error::{CommandError, Exit};
-use crate::project::output;
+use crate::report::console;
 use crate::report::quoted;
 
 pub(super) const IN_RUST: [(&str, &str); 3] = [
@@ -24,7 +24,7 @@ pub(super) fn in_go(folder: &Path) -> Result<Exit, CommandError> {
     write::check_vacant(folder)?;
     write::all(folder, &IN_GO)?;
     let shown = folder.display().to_string();
-    output::say(&format!(
+    console::say(&format!(
         "created {shown}: an empty Go adapter; --adapter=rust writes a Rust adapter\n\n    cd {}\n    raftlab test 3A      \
          # fails, and says what to write first\n\nAdd your library with `go get`, and name it in raftlab.toml.",
         quoted(&shown)

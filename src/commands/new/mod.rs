@@ -10,9 +10,9 @@ use std::path::Path;
 
 use crate::lang::source::RaftlabDependency;
 use crate::project::error::{CommandError, Exit};
-use crate::project::output;
 use crate::project::student_crate::origin::RaftlabOrigin;
 use crate::project::student_crate::{files, source};
+use crate::report::console;
 use crate::report::{count, quoted};
 use args::{AdapterLanguage, NewArgs};
 
@@ -37,7 +37,7 @@ pub(crate) fn run(args: &NewArgs) -> Result<Exit, CommandError> {
     files.extend(lock.as_deref().map(|lock| ("Cargo.lock", lock)));
     files.push(("Cargo.toml", &manifest));
     write::all(&args.folder, &files)?;
-    output::say(&next_steps(args, &name, &origin, files.len() as u64));
+    console::say(&next_steps(args, &name, &origin, files.len() as u64));
     Ok(Exit::Passed)
 }
 

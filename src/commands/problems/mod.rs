@@ -7,31 +7,31 @@ use crate::project::cargo::find::crate_here;
 use crate::project::cargo::metadata::Crate;
 use crate::project::error::{CommandError, Exit};
 use crate::project::output;
-use crate::project::solution::{BuiltIn, Solution};
+use crate::project::solution::{BuiltIn, find_solution};
+use crate::report::console;
 use crate::report::{full_name, list, quoted, typed_program, without_commands};
 use crate::sim::evidence::Vocabulary;
 use args::ProblemsArgs;
 
 pub(crate) fn run(args: &ProblemsArgs, own: BuiltIn<'_>) -> Result<Exit, CommandError> {
     let of_crate = if own.is_reference() && args.solution.options().is_empty() { crate_here()? } else { None };
-    let (problems, is_in_go) = match of_crate {
-        Some(folder) => (OpenProblems::of_crate(Crate::open(&folder)?)?, false),
+    let (problems, mut terms) = match of_crate {
+        Some(folder) => (OpenProblems::of_crate(Crate::open(&folder)?)?, Vocabulary::Rust),
         None => {
-            let solution = Solution::find(&args.solution, own)?;
-            (OpenProblems::of(&solution)?, solution.is_in_go())
+            let solution = find_solution(&args.solution, own)?;
+            (OpenProblems::of(&*solution)?, solution.implementation().0.terms())
         }
     };
-    let terms = match &problems.last {
-        Some((_, summary)) => summary.terms.clone(),
-        None if is_in_go => Vocabulary::go(&[]),
-        None => Vocabulary::Rust,
-    };
+    // A campaign knows the solution's own names for the paper's variables.
+    if let Some((_, summary)) = &problems.last {
+        terms = summary.terms.clone();
+    }
     if problems.follows_reference_raft {
-        output::say("The last command had --reference-raft, so this leaves out the problems with your own Raft.");
+        console::say("The last command had --reference-raft, so this leaves out the problems with your own Raft.");
     }
     let all = problems.all();
     let Some(last) = all.last() else {
-        output::say("No problem is open.");
+        console::say("No problem is open.");
         return Ok(Exit::Passed);
     };
     let (maybe_fixed, current): (Vec<_>, Vec<_>) =
@@ -41,17 +41,17 @@ pub(crate) fn run(args: &ProblemsArgs, own: BuiltIn<'_>) -> Result<Exit, Command
         output::print(without_commands(&text).as_bytes())
     };
     if current.is_empty() {
-        output::say("The last results have no problem.");
+        console::say("The last results have no problem.");
     }
     rows(&current)?;
     if !maybe_fixed.is_empty() {
-        output::note(
+        console::note(
             "\nThese problems have not come back since you changed the code. `check --confirm` runs their tests until it knows whether they are fixed:",
         );
         rows(&maybe_fixed)?;
     }
     let options: String = args.solution.options().iter().map(|option| format!(" {}", quoted(option))).collect();
-    output::say(&format!("\nTo see one, add its number: {} replay {}{options}", typed_program(), last.number));
+    console::say(&format!("\nTo see one, add its number: {} replay {}{options}", typed_program(), last.number));
     Ok(Exit::Passed)
 }
 

@@ -34,7 +34,7 @@ pub(super) fn answer(
     let run = run_with_sink(single, &single.config, None);
     single.warn_if_changed(&run);
     if original_digest(&run) != run.digest {
-        crate::project::output::warning(
+        crate::report::console::warning(
             "recording the statements has changed the run, so the answer may not fit the report",
         );
     }

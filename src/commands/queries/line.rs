@@ -24,7 +24,7 @@ pub(super) fn visits<'a>(
         expressions: args.question.eval.clone(),
         condition: args.question.condition.clone().unwrap_or_default(),
     };
-    let probed = single.solution.probed_go(&single.test, Some(&probe))?;
+    let probed = single.solution.probed_at(&single.test, &probe)?;
     if let Some(refusal) = probed.refusal() {
         return Err(refused(refusal, &place));
     }

@@ -10,9 +10,9 @@ use crate::commands::replay::args::ReplayArgs;
 use crate::commands::single_run::SingleRun;
 use crate::lang::debugger::{Query, QueryResult, ReportedStatement, TimeWindow};
 use crate::project::error::Exit;
-use crate::project::output;
 use crate::project::probed::ProbedSolution;
 use crate::project::probed_crate::order;
+use crate::report::console;
 use crate::runner::{Finding, Run, RunConfig, run_with_watchdog};
 use crate::sim::base::{Instant, ServerId, SourceLocation};
 use crate::sim::evidence::Fact;
@@ -64,7 +64,7 @@ impl ReportStart {
 
 pub(super) fn run_with_sink(single: &SingleRun, config: &RunConfig, sink: Option<Rc<RefCell<dyn Sink>>>) -> Run {
     run_with_watchdog(&single.test, config, single.seed, sink, single.step_timeout, |_| {
-        output::error("a step of this run does not end in time; a longer --stuck-after waits for it");
+        console::error("a step of this run does not end in time; a longer --stuck-after waits for it");
         std::process::exit(Exit::Failed as i32);
     })
 }
@@ -143,14 +143,14 @@ impl<'a> QueryRun<'a> {
         let (digest, second) = (original_digest(&self.run), self.second.unwrap_or(Digest::EMPTY));
         self.single.warn_if_changed(&self.run);
         if self.is_same_run() {
-            output::say(&format!("recording has not changed the run (digest {digest})"));
+            console::say(&format!("recording has not changed the run (digest {digest})"));
         } else {
             let (cause, advice) = if has_expressions {
                 ("an expression or its recording", "; use an expression that changes nothing and takes no lock")
             } else {
                 ("recording the statements", "")
             };
-            output::warning(&format!(
+            console::warning(&format!(
                 "{cause} has changed the run (digest {second} instead of {digest}), so the answer may not fit the report{advice}"
             ));
         }

@@ -19,9 +19,9 @@ use crate::commands::campaign::locate::summary_of;
 use crate::commands::colour::ColorChoice;
 use crate::project::dirs::outputs;
 use crate::project::error::{CommandError, Exit};
-use crate::project::output;
 use crate::project::probed_crate::take_order;
 use crate::project::solution::BuiltIn;
+use crate::report::console;
 use crate::report::{
     FieldsSink, LastPrints, ProblemPage, ReplayCommand, SuggestedQuery, View, run_text, terminal_width,
 };
@@ -60,7 +60,7 @@ pub(crate) fn run(
             let result = given_up.result(run);
             tell(&result, &Verdict::of_runs(&summary_of(&result)), None, &given_up.replay);
             if is_short {
-                output::say("--all shows the trace up to there");
+                console::say("--all shows the trace up to there");
             }
             std::process::exit(Exit::Failed as i32);
         })
@@ -75,7 +75,7 @@ pub(crate) fn run(
         let run = play(sink.clone());
         let written =
             TextDestination::write(&mut output, sink.borrow().text().as_bytes()).and_then(|()| output.close());
-        output::say("These events lead to the problem. --all shows the whole trace, with heartbeats and your prints.");
+        console::say("These events lead to the problem. --all shows the whole trace, with heartbeats and your prints.");
         (run, written)
     } else if let Some(until) = args.until {
         let sink =
@@ -122,10 +122,10 @@ pub(crate) fn run(
                 verdict.keep_error(place);
             }
             let text = ProblemPage::new(terminal_width(), &single.listing).problem(&verdict, place);
-            output::say(&format!("\n{text}\nFor all details of this run:\n{}", single.replay.of_run(&result)));
+            console::say(&format!("\n{text}\nFor all details of this run:\n{}", single.replay.of_run(&result)));
             let problem = &verdict.problems[place];
             if let Some(question) = SuggestedQuery::about(&result, &problem.lead().finding, problem.diagnosis()) {
-                output::say(&format!("To {}, add {}", question.effect, question.options));
+                console::say(&format!("To {}, add {}", question.effect, question.options));
             }
         }
         None => tell(&result, &verdict, explanation.as_ref(), &single.replay),
@@ -184,7 +184,7 @@ fn tell(result: &RunResult, verdict: &Verdict<'_>, explanation: Option<&Explanat
     } else {
         problems
     };
-    output::say(text.trim_end());
+    console::say(text.trim_end());
 }
 
 /// The destination of the trace.

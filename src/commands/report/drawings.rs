@@ -5,7 +5,7 @@ use std::path::Path;
 
 use crate::commands::view::stored;
 use crate::project::dirs::outputs;
-use crate::project::output;
+use crate::report::console;
 use crate::report::{ReportInput, link, shown_problems};
 use crate::runner::write_whole;
 use crate::support::managed_files;
@@ -31,7 +31,7 @@ pub(super) fn draw(page: &Path, account: &ReportInput<'_>) -> Result<Vec<Option<
             Ok(diagram) => diagram.showing(problem, block),
             // The page is useful without this diagram.
             Err(failed) => {
-                output::warning(&format!("no diagram of a failure: {}", failed.message));
+                console::warning(&format!("no diagram of a failure: {}", failed.message));
                 continue;
             }
         };

@@ -16,6 +16,7 @@ use crate::project::error::{CommandError, Exit};
 use crate::project::options::ReportOptions;
 use crate::project::output;
 use crate::project::output::write_one;
+use crate::report::console;
 use crate::report::{ReplayCommand, ReportInput, annotations, html, junit, markdown};
 use crate::runner::StoredCampaign;
 use args::ReportArgs;
@@ -30,7 +31,7 @@ pub(crate) fn run(args: &ReportArgs) -> Result<Exit, CommandError> {
     let summary = DiagnosedResults::read(&stored).map_err(crate::project::error::wrong)?;
     let mut baseline = args.baseline.as_deref();
     if let Some(baseline) = baseline.take_if(|_| summary.is_incomplete()) {
-        output::warning(&format!("not compared with {}: the campaign is incomplete", baseline.display()));
+        console::warning(&format!("not compared with {}: the campaign is incomplete", baseline.display()));
     }
     let comparison = baseline.map(|baseline| compare(args, baseline)).transpose()?;
     let replay = ReplayCommand::of_this_program(&stored.manifest.options);
@@ -59,7 +60,7 @@ pub(super) fn write(reports: &ReportOptions, account: &ReportInput<'_>) -> bool 
     let files = [junit, markdown, html].into_iter().flatten().map(|(path, text)| write_one(path, text));
     let github = reports.github.then(|| [annotate(account), sum_up(account)]).into_iter().flatten();
     let failed = files.chain(github).filter_map(Result::err);
-    failed.map(|message| output::error(&message)).count() == 0
+    failed.map(|message| console::error(&message)).count() == 0
 }
 
 /// Draws the mistakes, and returns the page that shows them.

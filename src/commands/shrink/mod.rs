@@ -17,9 +17,9 @@ use crate::commands::campaign::plan::SEED;
 use crate::project::dirs::outputs;
 use crate::project::error::{CommandError, Exit};
 use crate::project::interrupt::stop_on_ctrl_c;
-use crate::project::output;
 use crate::project::solution::BuiltIn;
 use crate::project::workers::{WorkerKind, workers};
+use crate::report::console;
 use crate::report::{ShrinkOrigin, count, fewer_faults_file, quoted, scenario_file, scenario_name};
 use crate::runner::{Finding, FindingGroup, RuleSettings, Run, RunConfig, run_once, write_whole};
 use crate::sim::base::Seed;
@@ -100,7 +100,7 @@ pub(super) fn shrink_to(
             (scenario_file(found, &story(found, config), &origin(original)), size(found), original, &found.run)
         }
         ShrinkResult::WithoutSteps(found, original, obstacle) => {
-            output::say(&format!("the test keeps its scenario, because {}", reason(obstacle.as_ref())));
+            console::say(&format!("the test keeps its scenario, because {}", reason(obstacle.as_ref())));
             (fewer_faults_file(found, &origin(original)), savings(test, &found.test), original, &found.run)
         }
         ShrinkResult::Passes => return Err(CommandError::usage("this run passes, so there is nothing to shrink")),
@@ -113,16 +113,16 @@ pub(super) fn shrink_to(
     let path = write(destination, run, &text)?;
     check(&path, config, run)?;
     let shown = quoted(&path.display().to_string());
-    output::say(&format!("{summary}: {} events before, {} now", original.events, run.events));
+    console::say(&format!("{summary}: {} events before, {} now", original.events, run.events));
     if is_out_of_time {
         let budget = effort.time_budget;
-        output::say(&format!(
+        console::say(&format!(
             "the time budget of {budget:?} ran out, so a smaller test may exist; `raftlab shrink --time-budget` gives more"
         ));
     }
     let strict = if config.rules.strict { " --strict" } else { "" };
     let raft = if has_reference_raft { " --reference-raft" } else { "" };
-    output::say(&format!("written to {shown}; run it with `raftlab test {shown}{strict}{raft}`"));
+    console::say(&format!("written to {shown}; run it with `raftlab test {shown}{strict}{raft}`"));
     Ok(())
 }
 

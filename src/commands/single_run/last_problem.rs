@@ -9,8 +9,8 @@ use crate::commands::campaign::open_problems::OpenProblems;
 use crate::project::dirs::history::campaigns_of;
 use crate::project::dirs::runs::RUNS;
 use crate::project::error::CommandError;
-use crate::project::output;
-use crate::project::solution::{BuiltIn, Solution};
+use crate::project::solution::{BuiltIn, Solution, find_solution};
+use crate::report::console;
 use crate::report::count;
 use crate::runner::{CampaignManifest, Finding, FindingGroup, RuleSettings, StoredCampaign};
 use crate::sim::base::Seed;
@@ -27,7 +27,7 @@ pub(super) struct LastProblem {
 
 /// Returns the problem with this number, counted from 1. Adds its seed and its campaign's options to `args`.
 pub(super) fn find(number: usize, args: &mut RunArgs, own: BuiltIn<'_>) -> Result<LastProblem, CommandError> {
-    let open = OpenProblems::of(&Solution::find(&args.solution, own)?)?;
+    let open = OpenProblems::of(&*find_solution(&args.solution, own)?)?;
     let (campaign, summary) = open.last.as_ref().map(|(campaign, summary)| (campaign, summary)).unzip();
     let (shown, earlier) = (summary.map(|summary| summary.problems()).unwrap_or_default(), open.earlier());
     let all = shown.len() + earlier.len();
@@ -63,7 +63,7 @@ pub(super) fn find(number: usize, args: &mut RunArgs, own: BuiltIn<'_>) -> Resul
     args.seed = Some(seed);
     // A copy with probes repeats the command of its original, which has already said this.
     if crate::lang::rust::probes::table().is_none() {
-        output::note(&format!("problem {number} of {all} {origin}: `{} --seed {seed}`", problem.test));
+        console::note(&format!("problem {number} of {all} {origin}: `{} --seed {seed}`", problem.test));
     }
     Ok(problem)
 }
@@ -85,7 +85,7 @@ fn add_options(args: &mut RunArgs, campaign: &StoredCampaign, problem: &LastProb
 /// Returns how a run has failed in the last campaign, and that campaign, if that has had another program than `subject`,
 /// but the same `go` and `rules`.
 pub(super) fn failure_before_change(
-    solution: &Solution,
+    solution: &dyn Solution,
     test: &Test,
     seed: Seed,
     go: &str,
@@ -106,6 +106,6 @@ pub(super) fn failure_before_change(
     Some((read.ok().and(failure)?, campaign.manifest))
 }
 
-fn last_campaign(solution: &Solution) -> Option<StoredCampaign> {
-    campaigns_of(Path::new(RUNS), solution.sources().as_deref(), &solution.name).next()
+fn last_campaign(solution: &dyn Solution) -> Option<StoredCampaign> {
+    campaigns_of(Path::new(RUNS), solution.sources().as_deref(), solution.name()).next()
 }

@@ -19,9 +19,9 @@ use crate::commands::campaign::plan::SEED;
 use crate::lang::source::Listing;
 use crate::project::error::{CommandError, Exit};
 use crate::project::options::LabArgs;
-use crate::project::output;
 use crate::project::probed_crate::ProbedCrate;
-use crate::project::solution::{BuiltIn, Solution};
+use crate::project::solution::{BuiltIn, Solution, find_solution};
+use crate::report::console;
 use crate::report::{ReplayCommand, count};
 use crate::runner::{
     Finding, FindingGroup, NondeterminismSuspects, Run, RunConfig, RunProgress, RunResult, confirm, run_with_watchdog,
@@ -42,7 +42,7 @@ pub(super) struct SingleRun {
     /// Counted from 1, or 0 if it is unknown, because a seed alone does not determine the iteration.
     iteration: u64,
     pub(super) step_timeout: Duration,
-    pub(super) solution: Arc<Solution>,
+    pub(super) solution: Arc<dyn Solution>,
     pub(super) listing: Listing,
     pub(super) probed: Option<ProbedCrate>,
     /// Creates the command that plays the run again.
@@ -90,17 +90,17 @@ impl SingleRun {
         };
         let mut names = vec![name];
         args.lab.take_files(&mut names);
-        let mut solution = Solution::find(&args.solution, own)?;
-        let test = find_test(&args.lab, names.first().map_or("all", String::as_str), &solution)?;
+        let mut solution = find_solution(&args.solution, own)?;
+        let test = find_test(&args.lab, names.first().map_or("all", String::as_str), &*solution)?;
         solution.prepare(std::slice::from_ref(&test), &mut args.solution, jobs)?;
         solution.build(&test)?;
         let iteration = args.iteration.unwrap_or(0);
         let seed = args.seed.unwrap_or_else(|| test.info.seed_of_run(args.campaign_seed, iteration));
         let go = args.solution.go_version.as_deref().filter(|_| earlier.is_none());
         let before_change =
-            go.and_then(|go| last_problem::failure_before_change(&solution, &test, seed, go, args.rules.into()));
+            go.and_then(|go| last_problem::failure_before_change(&*solution, &test, seed, go, args.rules.into()));
         let mut single = SingleRun {
-            config: RunConfig::new(solution.implementation.clone(), args.rules.into())
+            config: RunConfig::new(solution.implementation().clone(), args.rules.into())
                 .in_year(solution.labs(&args.lab))
                 .ending_hangs(args.end_hangs)
                 .with_step_checker(Some(crate::analysis::diagnosis::step_checker)),
@@ -115,7 +115,7 @@ impl SingleRun {
             is_error: earlier.as_ref().is_some_and(|last| last.is_error),
             before_change: before_change.map(|(finding, campaign)| (finding, change_since(&campaign.raftlab))),
             diagnosis: None,
-            solution: Arc::new(solution),
+            solution: solution.into(),
         };
         let Some(LastProblem { finding, shown, .. }) = earlier else { return Ok(single) };
         if SAMPLED_RULES.contains(&&*finding.rule) && !single.config.has_in_sample(&single.test, seed) {
@@ -146,12 +146,12 @@ impl SingleRun {
         let (path, rule) = (test.path(), &wanted.rule);
         let stuck = format!("{change}, and this run no longer ends. To see why, name it: `{path} --seed {seed}`");
         let mut result = self.result(run_with_watchdog(test, config, *seed, None, *step_timeout, move |_| {
-            output::error(&stuck);
+            console::error(&stuck);
             std::process::exit(Exit::Failed as i32);
         }));
         let finding_in = |result: &RunResult| result.run.findings().find(|own| is_alike(own, wanted)).cloned();
         if finding_in(&result).is_none() {
-            output::note(&format!(
+            console::note(&format!(
                 "{change}, and this seed no longer shows that problem ({rule}); searching up to {} runs of {path} for it, for {:?} at most",
                 again::RUNS,
                 again::TIME
@@ -160,10 +160,12 @@ impl SingleRun {
             let (found, runs) = searched.map_err(CommandError::environment)?;
             let Some(found) = found else {
                 let runs = count(runs, "run");
-                output::warning(&format!("that problem has not appeared in {runs}; `raftlab check` can confirm a fix"));
+                console::warning(&format!(
+                    "that problem has not appeared in {runs}; `raftlab check` can confirm a fix"
+                ));
                 return Ok(None);
             };
-            output::note(&format!("found it again: `{path} --seed {}`", found.seed));
+            console::note(&format!("found it again: `{path} --seed {}`", found.seed));
             (self.seed, self.iteration, result) = (found.seed, found.iteration, found);
         }
         let finding = finding_in(&result).expect("the run has it");
@@ -196,14 +198,14 @@ impl SingleRun {
         if let Some((before, change)) = &self.before_change
             && !run.findings().any(|own| is_alike(own, before))
         {
-            output::warning(&format!(
+            console::warning(&format!(
                 "{change}, and this seed no longer shows its problem ({}). Without a seed, `raftlab replay` searches for the first problem",
                 before.rule
             ));
         }
         let has_changed = self.problem.as_ref().is_some_and(|problem| run.digest != problem.result.run.digest);
         if has_changed && self.wanted(run).is_none() {
-            output::warning(
+            console::warning(
                 "this run no longer has that problem. After an edit, a seed gives another run, so only `raftlab check` can confirm a fix",
             );
         }
@@ -246,7 +248,7 @@ impl SingleRun {
 }
 
 /// Returns the test with this name, if the implementation has everything that the test needs.
-fn find_test(lab: &LabArgs, name: &str, solution: &Solution) -> Result<Arc<Test>, CommandError> {
+fn find_test(lab: &LabArgs, name: &str, solution: &dyn Solution) -> Result<Arc<Test>, CommandError> {
     let tests = solution.select(lab, &[name.to_owned()], None)?;
     let [test] = tests.as_slice() else {
         let names: Vec<String> = tests.iter().map(|test| test.path()).collect();

@@ -13,7 +13,7 @@ use crate::commands::campaign::thresholds;
 use crate::lang::source::{FunctionHashes, UsedFiles};
 use crate::project::error::CommandError;
 use crate::project::options::BaselineArgs;
-use crate::project::output;
+use crate::report::console;
 use crate::runner::{CampaignManifest, RuleSettings, RunResult, StoredCampaign};
 use crate::tester::rules::RuleSet;
 
@@ -46,7 +46,7 @@ pub(crate) fn run(plan: Plan, args: &BaselineArgs) -> Result<CommandOutcome, Com
     if let Some((baseline, name)) = &baseline {
         if finished.summary.is_incomplete() {
             // The missing runs could be those that have become worse.
-            output::warning(&format!("not compared with {name}: the campaign is incomplete"));
+            console::warning(&format!("not compared with {name}: the campaign is incomplete"));
         } else {
             let compared = compare([baseline, &played], [name, HERE], &thresholds, args.allow_known);
             comparison = recorder.unless_failed(compared.map_err(CommandError::usage));
@@ -94,7 +94,8 @@ fn make_room_for(path: &Path) -> Result<(), CommandError> {
 /// Returns the runs of a finished campaign, with what a comparison needs to know about its program.
 pub(in crate::commands) fn with_program(runs: &BaselineBuilder, plan: &Plan) -> Baseline {
     let mut played = runs.baseline().ended();
-    if plan.solution.is_in_go() {
+    // Otherwise, the code alone does not decide the runs.
+    if plan.solution.inputs().is_some() {
         let code = plan.solution.code(&plan.selection.tests);
         played.program.functions = code.bodies;
         if plan.solution.used_files() == UsedFiles::default() {
@@ -106,7 +107,7 @@ pub(in crate::commands) fn with_program(runs: &BaselineBuilder, plan: &Plan) -> 
 
 fn save_if_complete(mut played: Baseline, outcome: &CommandOutcome, path: &Path) -> Result<(), CommandError> {
     if outcome.finished.summary.is_incomplete() {
-        output::warning(&format!("{} is not written: the campaign is incomplete", path.display()));
+        console::warning(&format!("{} is not written: the campaign is incomplete", path.display()));
         return Ok(());
     }
     played.program.known_problems = outcome.recorder.history.known_findings();
@@ -120,14 +121,14 @@ fn save(played: &Baseline, path: &Path) -> Result<(), CommandError> {
     played.write(path).map_err(|error| CommandError::environment(format!("cannot save the baseline: {error}")))?;
     let known = Vec::from_iter(played.program.known_problems.iter().map(String::as_str));
     if !known.is_empty() {
-        output::note(&format!(
+        console::note(&format!(
             "the baseline also records the known problems from your problem history: {}",
             known.join(", ")
         ));
     }
     let failed = played.failed();
     if failed > 0 {
-        output::warning(&format!(
+        console::warning(&format!(
             "{failed} runs of the baseline failed: with --allow-known, these failures will not count as regressions"
         ));
     }

@@ -31,7 +31,7 @@ pub(super) fn run_iterations(
     on_run: &mut dyn FnMut(&RunResult),
 ) -> Result<(FinishedCampaign, Diagnoses), CommandError> {
     let plan = &campaign.plan;
-    let options = campaign.options(recorder.reporter.bar());
+    let options = campaign.options();
     let has_found_new = options.has_found_failure.clone();
     let mut early = EarlyReport::new(campaign);
     let mut forecast = TraceSizeForecast::of(plan);

@@ -15,6 +15,7 @@ use crate::project::dirs::outputs;
 use crate::project::error::{CommandError, Exit};
 use crate::project::output;
 use crate::project::solution::BuiltIn;
+use crate::report::console;
 use crate::report::{Diagram, DiagramSink, failure_line};
 use crate::runner::{Run, lines_of, write_whole};
 use crate::sim::base::Instant;
@@ -72,7 +73,7 @@ fn play(single: SingleRun, target: PageDestination) -> Result<Exit, CommandError
     let run = single.run(sink, move |run| {
         let (single, target, shared) = given_up;
         let exit = draw(&single, run, shared.take(), &target).unwrap_or_else(|failed| {
-            output::error(&failed.message);
+            console::error(&failed.message);
             failed.exit
         });
         std::process::exit(exit as i32);
@@ -86,7 +87,7 @@ fn draw(single: &SingleRun, run: Run, recording: DiagramSink, target: &PageDesti
     let result = single.result(focused.unwrap_or(run));
     let diagnosis = single.locate(&result.run);
     let explanation = single.explain(&result.run);
-    output::say(&if result.run.outcome.passed() {
+    console::say(&if result.run.outcome.passed() {
         format!("passed {}, seed {}", result.test.path(), result.seed)
     } else {
         failure_line(&result)
@@ -109,7 +110,7 @@ fn code_near_failure(
     let finding = run.outcome.finding().filter(|_| has_probes && run.events > 0);
     let Some(finding) = finding else { return vec![] };
     super::queries::code_near_failure(single, run, finding, diagnosis).unwrap_or_else(|failed| {
-        output::warning(&format!("the page does not show what the code did: {}", failed.message));
+        console::warning(&format!("the page does not show what the code did: {}", failed.message));
         vec![]
     })
 }
@@ -190,5 +191,5 @@ fn open_in_browser(path: &Path) {
         Ok(system) => format!(r"\\wsl.localhost\{system}{}", path.to_string_lossy().replace('/', "\\")),
         Err(_) => "that file".to_owned(),
     };
-    output::say(&format!("raftlab cannot start a browser. Open {place} in yours, or name its command in BROWSER."));
+    console::say(&format!("raftlab cannot start a browser. Open {place} in yours, or name its command in BROWSER."));
 }

@@ -290,7 +290,7 @@ impl WatchRound {
         let ended = Arc::<AtomicBool>::default();
         let traces = Arc::new(TraceDir::create(self.plan.storage.traces.clone()).map_err(CommandError::environment)?);
         let controls = CampaignControls { interrupted: ended.clone(), traces };
-        let options = self.plan.run_options(None);
+        let options = self.plan.run_options();
         let has_fixed_runs = self.plan.schedule.has_fixed_runs();
         let mut watched = RoundCampaign { round: self, known: Diagnoses::default(), goes_on, ended };
         let played = if has_fixed_runs {

@@ -24,7 +24,7 @@ use crate::project::error::{CommandError, Exit};
 use crate::project::find_go::solution;
 use crate::project::interrupt::stop_on_ctrl_c;
 use crate::project::options::{MessageFormat, split_lists};
-use crate::project::solution::{BuiltIn, Solution};
+use crate::project::solution::{BuiltIn, find_solution};
 use crate::report::watch::{WatchActivity, WatchScreen, WatchStatus};
 
 /// Time without file events after which a save is complete. Editors and formatters write several times.
@@ -80,7 +80,7 @@ pub(crate) fn run(args: WatchArgs, arguments: &[OsString], own: BuiltIn<'_>) -> 
             "`raftlab watch` needs a solution: run it inside your Rust crate or Go lab repository, or name a Go solution with --go",
         ));
     };
-    Solution::find(&args.campaign.solution, own)?.select(&args.campaign.lab, &args.campaign.names, filter.as_ref())?;
+    find_solution(&args.campaign.solution, own)?.select(&args.campaign.lab, &args.campaign.names, filter.as_ref())?;
     let saves = SaveEvents::in_go(solution.root(), &args.campaign.lab.labs, polls)?;
     repeat_rounds(&program, &title, &saves, &mut leftovers_of_go(&solution)?)
 }

@@ -7,7 +7,7 @@ use super::choice::{CHANGE, unclear};
 use super::student;
 use crate::grade::{Adjustment, Adjustments, ClassAdjustments, RosterIndex, ScoreChange, Team, shown};
 use crate::project::error::CommandError;
-use crate::project::output;
+use crate::report::console;
 use crate::report::quoted;
 use crate::tester::lab::Points;
 
@@ -97,7 +97,7 @@ pub(super) fn apply(
             accounts.record(student, team, roster, decided);
         }
     }
-    notes.iter().for_each(|note| output::say(note));
+    notes.iter().for_each(|note| console::say(note));
     Ok(())
 }
 

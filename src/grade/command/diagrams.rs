@@ -7,8 +7,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use super::files::{GradeFileWriter, at_home};
 use super::progress::GradingProgress;
 use crate::grade::{DiagramWriter, Grade, GradeDetails, grade_files};
-use crate::project::output;
 use crate::report::Diagram;
+use crate::report::console;
 use crate::runner::RunResult;
 
 pub(crate) struct ClassDiagrams {
@@ -42,7 +42,7 @@ impl DiagramWriter for ClassDiagrams {
             return;
         };
         if let Err(error) = grade_files(folder).write(name, page.as_bytes()) {
-            output::warning(&format!("cannot write the diagram {}: {error}", folder.join(name).display()));
+            console::warning(&format!("cannot write the diagram {}: {error}", folder.join(name).display()));
         }
     }
 

@@ -4,7 +4,7 @@ use super::files::GradeFileWriter;
 use super::{canvas, earlier};
 use crate::grade::{AdjustedStudent, ClassDir, ClassFile, Grade};
 use crate::project::error::Exit;
-use crate::project::output;
+use crate::report::console;
 use crate::report::count;
 
 /// A submission that a command grades.
@@ -71,11 +71,11 @@ pub(super) fn show(before: &ClassFile, files: &GradeFileWriter, hand_ins: &[Plan
     if lines.is_empty() {
         lines.push("would grade nobody, and change no decision and no score".to_owned());
     }
-    lines.iter().for_each(|line| output::say(line));
-    canvas::note(class).inspect(|text| output::say(text));
+    lines.iter().for_each(|line| console::say(line));
+    canvas::note(class).inspect(|text| console::say(text));
     if let Some(warning) = canvas::warning(class) {
-        output::warning(&warning);
+        console::warning(&warning);
     }
-    output::say("this is a dry run, so nothing has changed");
+    console::say("this is a dry run, so nothing has changed");
     Exit::Passed
 }

@@ -11,7 +11,7 @@ use crate::grade::{
     SubmissionDelivery, Team, has_same_runs, read_adjustment,
 };
 use crate::project::error::{CommandError, wrong};
-use crate::project::output;
+use crate::report::console;
 use crate::runner::{StoreError, StoredCampaign};
 use crate::tester::lab::Policy;
 
@@ -168,7 +168,7 @@ impl EarlierGrades {
         let mut played =
             self.grades.iter().filter(|(grade, _)| grade.summary.run_count() > 0).map(|(grade, _)| &grade.manifest);
         if let Some(other) = played.find(|stored| stored.raftlab != this && !has_same_runs(stored, this)) {
-            output::warning(&format!(
+            console::warning(&format!(
                 "raftlab {} has graded other students of this class, and this is {this}. The same code can get another score. \
                  To treat all alike, use that release, or grade everybody into another --out",
                 other.raftlab.escape_debug()
@@ -236,7 +236,7 @@ fn check_short_runs(grade: &Grade, folder: &Path, policy: &Policy) -> Result<(),
         && !policy.deductions().is_empty()
     {
         let remedy = "so a deduction can be missing; name its submission, too, to repeat its runs";
-        output::warning(&format!("{} {earlier}, {remedy}", folder.display()));
+        console::warning(&format!("{} {earlier}, {remedy}", folder.display()));
     }
     Ok(())
 }

@@ -23,9 +23,9 @@ use crate::grade::{
 };
 use crate::project::dirs::outputs;
 use crate::project::error::{CommandError, Exit, wrong};
-use crate::project::output;
 use crate::project::output::write_one;
 use crate::report::ReplayCommand;
+use crate::report::console;
 use crate::runner::{CampaignManifest, StoreError};
 use crate::support::managed_files::ManagedFiles;
 
@@ -262,7 +262,7 @@ impl GradeFileWriter {
                     Err(error) => errors.push(error.to_string()),
                 }
             }
-            self.change_of(&grade).inspect(|text| output::say(text));
+            self.change_of(&grade).inspect(|text| console::say(text));
             if !is_withdrawn {
                 self.earlier.push(grade);
             }
@@ -291,7 +291,7 @@ impl GradeFileWriter {
     /// Writes the files of the stored grades and of the class. Returns an error for each that cannot be written.
     pub(crate) fn end(&mut self, grades: &[Grade], warn: &mut dyn FnMut(String)) -> Vec<String> {
         let mut errors = self.rewrite_earlier();
-        canvas::note(&self.folder.class).inspect(|text| output::say(text));
+        canvas::note(&self.folder.class).inspect(|text| console::say(text));
         errors.extend(self.class(grades, warn));
         errors.extend(self.folder.save().err().map(|error| error.to_string()));
         errors
@@ -397,12 +397,12 @@ fn write_all_in<'a>(
 pub(crate) fn write_all(mut files: GradeFileWriter, adjusts: Option<&str>) -> Result<Exit, CommandError> {
     // The terms come first. If the command is killed, the next one applies them to the remaining grades.
     files.folder.save().map_err(wrong)?;
-    let mut errors = files.end(&[], &mut |text| output::warning(&text));
+    let mut errors = files.end(&[], &mut |text| console::warning(&text));
     for grade in files.earlier.iter().filter(|grade| grade.final_score().is_none()) {
         let reason = grade.not_graded().unwrap_or("runs are missing; grade its submission with --resume");
         let text = format!("{} is not graded: {reason}", grade.name);
         match adjusts {
-            Some(name) if name != grade.name => output::warning(&text),
+            Some(name) if name != grade.name => console::warning(&text),
             Some(name) if !grade.adjustments.is_empty() => errors.push(format!(
                 "{text}\nThe adjustment ({}) is stored, and applies once {name} has a score. To set that score by hand, use \
                  --set-score",
@@ -411,7 +411,7 @@ pub(crate) fn write_all(mut files: GradeFileWriter, adjusts: Option<&str>) -> Re
             _ => errors.push(text),
         }
     }
-    errors.iter().for_each(|error| output::error(error));
-    output::say(&files.summary());
+    errors.iter().for_each(|error| console::error(error));
+    console::say(&files.summary());
     Ok(if errors.is_empty() { Exit::Passed } else { Exit::Environment })
 }

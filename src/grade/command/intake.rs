@@ -12,7 +12,8 @@ use super::{adjusting, own_sources, settings, student};
 use crate::grade::{ClassDir, IntakeError, StudentSubmission, SubmissionContent, Unpacker, Upload, dir_name, uploads};
 use crate::project::error::CommandError;
 use crate::project::options::PartitionOption;
-use crate::project::{output, partition};
+use crate::project::partition;
+use crate::report::console;
 use crate::runner::Slice;
 use crate::support::managed_files;
 use crate::support::managed_files::InTheWay;
@@ -99,7 +100,7 @@ impl UnpackedSubmissions {
         let out = folder.path.canonicalize().unwrap_or_else(|_| folder.path.clone());
         let unpacker = Unpacker::new(&work.0, settings::skeleton(args, &folder.class)?)?;
         let is_single = args.is_for_autograder() || args.student.is_some();
-        let mut all = uploads(&args.submissions, !is_single, &work.0, &out, &mut |text| output::warning(&text))?;
+        let mut all = uploads(&args.submissions, !is_single, &work.0, &out, &mut |text| console::warning(&text))?;
         if all.is_empty() {
             return Err(CommandError::nothing("name at least one directory with a submission"));
         }
@@ -177,7 +178,7 @@ fn name_in_class(
 fn name_owner(upload: &mut Upload, args: &GradeArgs, folder: &ClassDir) -> Result<(), CommandError> {
     let Some(typed) = args.student.as_deref().map(str::trim) else {
         if upload.is_anonymous() && !args.is_for_autograder() {
-            output::warning(&format!(
+            console::warning(&format!(
                 "the archive does not identify its owner, so it gets the name of its directory, {}; --student NAME names its owner",
                 upload.name
             ));

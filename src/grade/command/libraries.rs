@@ -5,7 +5,7 @@ use super::intake::UnpackedSubmissions;
 use crate::grade::{SubmissionLanguage, download_libraries};
 use crate::project::error::{CommandError, Exit};
 use crate::project::go_version::choose;
-use crate::project::output;
+use crate::report::console;
 use crate::report::count;
 
 pub(crate) fn download(args: &GradeArgs) -> Result<Exit, CommandError> {
@@ -20,12 +20,12 @@ pub(crate) fn download(args: &GradeArgs) -> Result<Exit, CommandError> {
         let go = chosen.take().map_or_else(|| choose(work.path(), args.go_version.as_deref()), Ok);
         let go = chosen.insert(go.map_err(|failed| CommandError::environment(failed.message))?);
         if !args.quiet {
-            output::say(&format!("getting the libraries of {}", upload.name));
+            console::say(&format!("getting the libraries of {}", upload.name));
         }
         match download_libraries(&hand_in.path, go, work.path()) {
             Ok(()) => complete += 1,
             Err(reason) => {
-                output::error(&format!(
+                console::error(&format!(
                     "some libraries of {} are missing:\n    {}",
                     upload.name,
                     reason.replace('\n', "\n    ")
@@ -34,7 +34,7 @@ pub(crate) fn download(args: &GradeArgs) -> Result<Exit, CommandError> {
             }
         }
     }
-    output::say(&format!(
+    console::say(&format!(
         "downloaded all Go libraries for {}; now grade without --download-libraries",
         count(complete, "submission")
     ));

@@ -19,7 +19,7 @@ use crate::grade::{
     check_room_for_reports, copy_grade, earlier_grades, shown, sources_of,
 };
 use crate::project::error::{CommandError, Exit, wrong};
-use crate::project::output;
+use crate::report::console;
 use crate::runner::{StoredCampaign, TestPlan};
 
 /// A grade of a part on its way into the whole class.
@@ -51,7 +51,7 @@ pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, CommandErro
     }
     // A slice that never started has no folder. The other slices know its submissions.
     let (present, absent): (Vec<_>, Vec<_>) = folders.iter().partition(|folder| ClassDir::is_one(folder));
-    absent.iter().for_each(|folder| output::warning(&format!("{} contains no grades", folder.display())));
+    absent.iter().for_each(|folder| console::warning(&format!("{} contains no grades", folder.display())));
     let mut parts =
         present.iter().map(|path| ClassSlice::open(path)).collect::<Result<Vec<ClassSlice>, CommandError>>()?;
     let joined = parts::joined(&parts)?;
@@ -124,7 +124,7 @@ fn add_accounts(whole: &mut ClassFile, parts: &[ClassSlice], transfers: &[GradeT
         };
         let names = grades.iter().filter_map(new_name).collect();
         for (student, adjustment) in whole.accounts.merge(&part.class.accounts, &names, &roster) {
-            output::warning(&format!(
+            console::warning(&format!(
                 "{} keeps the adjustments of the whole class, although {} has another one ({adjustment}); --adjust changes them",
                 shown(&student),
                 part.path.display()
@@ -177,7 +177,7 @@ fn transfers(
                     return Err(cannot_tell(whole, &[doubt]));
                 }
                 UploadRelation::Newer | UploadRelation::Older | UploadRelation::Unclear => {
-                    output::say(&format!("{} keeps its later submission", to.display()));
+                    console::say(&format!("{} keeps its later submission", to.display()));
                     MergeAction::Skip
                 }
             };
@@ -249,7 +249,7 @@ fn with_decisions_of(whole: &ClassFile, mut joined: ClassFile, out: &Path) -> Cl
         }
     }
     if !kept.is_empty() {
-        output::say(&format!("{} keeps your decisions, although its parts differ:{}", out.display(), indented(&kept)));
+        console::say(&format!("{} keeps your decisions, although its parts differ:{}", out.display(), indented(&kept)));
     }
     joined.terms.policy.ignores_idle_traffic = whole.terms.policy.ignores_idle_traffic;
     let of_parts = std::mem::replace(&mut joined.history, whole.history.clone());

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::choice::ConflictChoice;
 use super::owner::{SameStudent, SubmissionOwner, authors};
 use crate::grade::{ClassDir, GradeDetails, RosterIndex, Student, SubmissionDelivery, dir_name, earlier_grades, shown};
-use crate::project::output;
+use crate::report::console;
 
 /// The stored grades of a class, and how submissions may be matched with them.
 pub(super) struct SubmissionMatcher<'a> {
@@ -161,7 +161,7 @@ impl<'a> SubmissionMatcher<'a> {
             name.push('_');
         }
         if !self.grades.contains_key(&name) {
-            output::note(&format!(
+            console::note(&format!(
                 "{name} gets a grade of its own, because the grade {} is of another student",
                 hand_in.name
             ));

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::grade::args::GradeArgs;
-use crate::project::output;
+use crate::report::console;
 
 /// Seconds until the first line, and between two lines.
 const FIRST_LINE: u64 = 5;
@@ -44,7 +44,7 @@ impl GradingProgress {
         if let Some(next_line) = self.next_line.as_ref().filter(|next| next.load(Ordering::Relaxed) <= second) {
             next_line.store(second + INTERVAL, Ordering::Relaxed);
             let length = bar.length().unwrap_or_default();
-            output::say(&format!("after {second} s: {} of {length} {}", bar.position(), bar.message()));
+            console::say(&format!("after {second} s: {} of {length} {}", bar.position(), bar.message()));
         }
     }
 }

@@ -10,7 +10,7 @@ use super::settings::CommandScope;
 use super::{dry_run, student};
 use crate::grade::{ClassDir, Grade, GradeDetails, SubmissionDelivery, Team};
 use crate::project::error::{CommandError, Exit};
-use crate::project::output;
+use crate::report::console;
 
 /// Writes all reports again.
 pub(crate) fn run(args: &GradeArgs) -> Result<Exit, CommandError> {
@@ -42,12 +42,12 @@ pub(crate) fn run(args: &GradeArgs) -> Result<Exit, CommandError> {
     }
     let class = &files.folder.class;
     if !args.quiet {
-        output::say(&format!("policy: {}", class.terms.policy));
+        console::say(&format!("policy: {}", class.terms.policy));
     }
     let left_out = before.terms.counted_tests().filter(|test| !class.terms.counted.contains(&test.info.name));
     let left_out: Vec<String> = left_out.map(|test| test.info.path()).collect();
     if !left_out.is_empty() {
-        output::say(&format!("no longer counted: {}; --test or --lab can bring them back", left_out.join(", ")));
+        console::say(&format!("no longer counted: {}; --test or --lab can bring them back", left_out.join(", ")));
     }
     write_all(files, adjusted.as_deref())
 }

@@ -10,8 +10,8 @@ use super::intake::WorkDir;
 use crate::grade::{Class, Grade, GradingListener, SubmissionDir, SubmissionLanguage, grade_with};
 use crate::lang::go::IN_GO;
 use crate::project::error::CommandError;
-use crate::project::output;
 use crate::project::student_crate::files::solution as reference_files;
+use crate::report::console;
 use crate::runner::RunResult;
 use crate::support::sandbox::UnenforcedRestriction;
 use crate::tester::lab::{Edition, Lab, LabTexts, Policy, PolicyPreset};
@@ -20,7 +20,7 @@ const TEST: &str = "basic-agree";
 
 pub(crate) fn run(args: &GradeArgs, class: &Class, language: SubmissionLanguage) -> Result<(), CommandError> {
     if !args.quiet {
-        output::say(&format!("checking this machine with the reference in {language:?}"));
+        console::say(&format!("checking this machine with the reference in {language:?}"));
     }
     let work = WorkDir::new(&class.out, ".raftlab-self-check")?;
     let problem = match graded(class, language, &work.0) {

@@ -25,7 +25,7 @@ use crate::grade::{
 };
 use crate::lang::go::{GoSolution, release_of};
 use crate::project::error::{CommandError, Exit, wrong};
-use crate::project::output;
+use crate::report::console;
 use crate::tester::cluster::LabKind;
 
 /// A grading that has passed its checks.
@@ -125,7 +125,7 @@ impl GradingSession {
         let is_adjusting = adjusting::request(args)?.is_some();
         for PlannedSubmission { name, members: own, keeps_runs, .. } in self.planned.drain(..) {
             if !keeps_runs && !is_adjusting && own.iter().any(|member| member.adjustments.has_set_score()) {
-                output::warning(&format!(
+                console::warning(&format!(
                     "the score of {name} is set by hand, so the new submission does not change it; `--adjust none` lets it count"
                 ));
             }
@@ -204,7 +204,7 @@ fn compare_skeleton(args: &GradeArgs, class: &mut ClassFile, labs: &GradedLabs) 
         return Err(CommandError::environment(format!("with this --skeleton, {refusal}. Nothing is graded.")));
     }
     for sentence in differences.sentences() {
-        output::warning(&format!("the skeleton differs from MIT's. {sentence}"));
+        console::warning(&format!("the skeleton differs from MIT's. {sentence}"));
     }
     class.terms.runs.differences = differences;
     Ok(())
@@ -286,7 +286,7 @@ fn compare(
         return Err(replaced::question(&unclear));
     }
     for (name, reason) in &skipped {
-        output::say(&format!("{name}: this submission is skipped, because {reason}"));
+        console::say(&format!("{name}: this submission is skipped, because {reason}"));
     }
     intake.hand_ins.retain(|(upload, _)| !skipped.contains_key(&upload.name));
     Ok(comparison)

@@ -12,7 +12,7 @@ use crate::grade::command::plan::cost_note;
 use crate::grade::command::progress::GradingProgress;
 use crate::grade::report::SubmissionVerdicts;
 use crate::grade::{Class, Grade, GradingListener, GradingState, TestScore};
-use crate::project::output;
+use crate::report::console;
 use crate::report::count;
 use crate::runner::{CampaignEnding, RunResult, TestResults};
 use crate::support::sandbox::UnenforcedRestriction;
@@ -75,7 +75,7 @@ impl GradingDisplay {
 
     fn say(&self, text: &str) {
         if !self.quiet {
-            self.progress.bar.suspend(|| output::say(text));
+            self.progress.bar.suspend(|| console::say(text));
         }
     }
 
@@ -85,7 +85,7 @@ impl GradingDisplay {
             // Only compare the first part. The reason can vary, for instance if it contains a random file name.
             let what = error.split(": ").next().unwrap_or_default().to_owned();
             if self.told.insert(what) {
-                self.progress.bar.suspend(|| output::error(&error));
+                self.progress.bar.suspend(|| console::error(&error));
             }
         }
     }
@@ -99,23 +99,23 @@ impl GradingDisplay {
     pub(super) fn end(&mut self, grades: &[Grade], ending: CampaignEnding) {
         self.progress.bar.finish_and_clear();
         grades.iter().for_each(|grade| self.show(grade));
-        let errors = self.files.end(grades, &mut |text| output::warning(&text));
+        let errors = self.files.end(grades, &mut |text| console::warning(&text));
         self.tell(errors);
         match ending {
-            CampaignEnding::Interrupted => output::say("interrupted: --resume continues"),
+            CampaignEnding::Interrupted => console::say("interrupted: --resume continues"),
             CampaignEnding::TimeBudget => {
-                output::say("the time budget is used up: grades are based on the runs so far")
+                console::say("the time budget is used up: grades are based on the runs so far")
             }
             _ => {}
         }
-        output::say(&self.files.summary());
+        console::say(&self.files.summary());
     }
 
     /// Shows a grade, and how it differs from the stored one. It does so once.
     fn show(&mut self, grade: &Grade) {
         if self.shown_names.insert(grade.name.clone()) {
             let lines = [Some(self.line(grade)), self.files.change_of(grade)];
-            self.progress.bar.suspend(|| lines.iter().flatten().for_each(|line| output::say(line)));
+            self.progress.bar.suspend(|| lines.iter().flatten().for_each(|line| console::say(line)));
         }
     }
 
@@ -190,7 +190,7 @@ impl GradingListener for GradingDisplay {
     }
 
     fn not_enforced(&mut self, gap: &UnenforcedRestriction) {
-        self.progress.bar.suspend(|| output::warning(&gap.to_string()));
+        self.progress.bar.suspend(|| console::warning(&gap.to_string()));
     }
 
     fn trouble(&mut self, name: &str, text: &str) {

@@ -12,7 +12,7 @@ use super::settings;
 use super::settings::{CommandScope, ITERATIONS};
 use crate::grade::ClassDir;
 use crate::project::error::{CommandError, Exit, wrong};
-use crate::project::output;
+use crate::report::console;
 use crate::report::quoted;
 use crate::tester::lab::{Lab, Policy, PolicyClause, SeedSource, Test, UnsafeCode, Visibility};
 
@@ -25,7 +25,7 @@ pub(crate) fn write(args: &GradeArgs, file: &Path) -> Result<Exit, CommandError>
         _ => CommandError::environment(format!("cannot write {name}: {error}")),
     })?;
     let auto = if args.is_auto() { " -n auto" } else { "" };
-    output::say(&format!(
+    console::say(&format!(
         "wrote {name} with {}. Change its points, and then grade with --lab {name}{auto}",
         titles(&labs.lab)
     ));

@@ -12,7 +12,7 @@ use crate::lang::go::{
 use crate::lang::rust::wasm;
 use crate::lang::source::{Listing, RustPackage};
 use crate::project::error::{CommandError, Exit};
-use crate::project::output;
+use crate::report::console;
 use crate::tester::cluster::{Implementation, LabKind, TesterSettings};
 use crate::tester::lab::{Lab, SkeletonDifferences};
 
@@ -24,7 +24,7 @@ pub(crate) fn run(task: GraderTask) -> ExitCode {
         GraderTask::Play(language) => play(language),
     };
     done.unwrap_or_else(|failed| {
-        output::error(&failed.message);
+        console::error(&failed.message);
         if failed.exit == Exit::Environment { Exit::Environment } else { Exit::Failed }.into()
     })
 }
@@ -105,7 +105,7 @@ fn compile() -> Result<ExitCode, CommandError> {
     }
     write_remarks(Path::new("."), &remarks).map_err(CommandError::environment)?;
     errors.dedup();
-    errors.iter().for_each(|error| output::error(error));
+    errors.iter().for_each(|error| console::error(error));
     Ok(if has_program || errors.is_empty() { Exit::Passed } else { Exit::Failed }.into())
 }
 

@@ -16,7 +16,7 @@ use crate::grade::{
 use crate::lang::go::{Toolchain, prepare_compiler};
 use crate::project::error::{CommandError, Exit};
 use crate::project::go_version::choose_with;
-use crate::project::output;
+use crate::report::console;
 use crate::tester::lab::PartConditions;
 
 const LANGUAGES: [SubmissionLanguage; 2] = [SubmissionLanguage::Go, SubmissionLanguage::Rust];
@@ -45,7 +45,7 @@ pub(crate) fn provide(
         .collect();
     let isolation = Isolation::best(args, class, stored);
     isolation.check(args)?;
-    isolation.risk().inspect(|risk| output::warning(risk));
+    isolation.risk().inspect(|risk| console::warning(risk));
     class.compiles_as_nobody = matches!(isolation, Isolation::Nobody);
     // Tools are set up once for each machine, so that does not count.
     class.deadline = args.time_budget.and_then(|budget| Instant::now().checked_add(budget));
@@ -90,7 +90,7 @@ pub(crate) fn prepare(args: &GradeArgs) -> Result<Exit, CommandError> {
     }
     // This only compiles raftlab's own code, and an image is often built on another system than it runs on.
     let isolation = Isolation::best(args, &class, &described);
-    isolation.risk().inspect(|risk| output::warning(&format!("grading will not start like this: {risk}")));
+    isolation.risk().inspect(|risk| console::warning(&format!("grading will not start like this: {risk}")));
     class.compiles_as_nobody = matches!(isolation, Isolation::Nobody);
     for language in languages.into_iter().filter(|_| !args.no_self_check) {
         self_check::run(args, &class, language)?;
@@ -117,7 +117,7 @@ fn add(
 fn library(args: &GradeArgs, conditions: &PartConditions) -> Result<CompiledLibraries, CommandError> {
     let (raftlab, cache) = (own_sources::raftlab(args)?, own_sources::cache(args)?);
     let warning = if cache.join("target").is_dir() { "" } else { "; the first time, this takes some minutes" };
-    output::say(&format!("raftlab and its libraries, compiled once: {}{warning}", cache.display()));
+    console::say(&format!("raftlab and its libraries, compiled once: {}{warning}", cache.display()));
     compiled(&raftlab, &conditions.dependencies, &cache).map_err(CommandError::environment)
 }
 
@@ -126,7 +126,7 @@ fn go(args: &GradeArgs, version: Option<&str>) -> Result<GoTools, CommandError> 
     let cache = own_sources::cache(args)?;
     std::fs::create_dir_all(&cache)
         .map_err(|error| CommandError::environment(format!("{}: {error}", cache.display())))?;
-    let set_up = |go: &Toolchain| prepare_compiler(go, &cache.join("go"), output::setting_up_go);
+    let set_up = |go: &Toolchain| prepare_compiler(go, &cache.join("go"), console::setting_up_go);
     // Not in a submission's folder, where a file could select another Go version.
     let go = choose_with(&cache, version, &set_up)?;
     let Toolchain { root, cache, .. } = set_up(&go)?;

@@ -10,7 +10,7 @@ use super::manifest::{MANIFEST, RAFTLAB};
 use super::metadata::{Crate, cannot_start};
 use crate::lang::source::{RustPackage, cargo};
 use crate::project::error::CommandError;
-use crate::project::output;
+use crate::report::console;
 use crate::sim::base::SourceLocation;
 
 /// What the user sees of a build.
@@ -32,7 +32,7 @@ impl Crate {
     pub(crate) fn build(&self, messages: BuildMessages) -> Result<PathBuf, CommandError> {
         let BuiltProgram { program, skips_assertions } = self.build_with(cargo(), messages)?;
         if skips_assertions && self.may_have_debug_assertions() {
-            output::warning(&format!(
+            console::warning(&format!(
                 "this build skips every `debug_assert!`. To check them, add `debug-assertions = true` below \
                      `[profile.release]` in {}, and `raftlab = {{ debug-assertions = false }}` below `[profile.release.package]`",
                 self.workspace.join(MANIFEST).display()
@@ -50,7 +50,7 @@ impl Crate {
 
     /// Tells the user which crate a command is about.
     pub(crate) fn announce_build(&self) {
-        output::note(&format!("building the crate {} in {}", self.name, self.folder.display()));
+        console::note(&format!("building the crate {} in {}", self.name, self.folder.display()));
     }
 
     pub(super) fn build_with(&self, mut cargo: Command, messages: BuildMessages) -> Result<BuiltProgram, CommandError> {
@@ -91,8 +91,8 @@ fn run_visibly(cargo: &mut Command) -> io::Result<Output> {
         if is_first_build.is_none() {
             is_first_build = serde_json::from_slice(&line).ok().as_ref().and_then(shows_first_build);
             if is_first_build == Some(true) {
-                output::clear_line();
-                output::note(
+                console::clear_line();
+                console::note(
                     "the first build takes some minutes, because it compiles raftlab; later ones take seconds",
                 );
             }

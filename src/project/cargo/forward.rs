@@ -6,8 +6,8 @@ use super::build::BuildMessages;
 use super::metadata::Crate;
 use super::program::CrateProgram;
 use crate::project::error::CommandError;
-use crate::project::output;
 use crate::report::TYPED_PROGRAM;
+use crate::report::console;
 
 /// Returns whether raftlab has just built this program, and has passed its command on to it.
 pub(crate) fn is_forwarded() -> bool {
@@ -23,7 +23,7 @@ pub(crate) fn build(folder: &Path, messages: BuildMessages) -> Result<CrateProgr
     let program = CrateProgram::open(own.build(messages)?, &own)?;
     let installed = env!("CARGO_PKG_VERSION");
     if program.version != installed {
-        output::note(&format!(
+        console::note(&format!(
             "the crate depends on raftlab {}, so that version runs this command, and not {installed}. Its Cargo.toml decides this",
             program.version
         ));

@@ -23,7 +23,7 @@ use crate::project::dirs::cache::CacheLease;
 use crate::project::dirs::revision::Checkout;
 use crate::project::dirs::{cache, hash_of};
 use crate::project::error::CommandError;
-use crate::project::output;
+use crate::report::console;
 use crate::support::managed_files;
 
 /// The ending that each package of the commit gets in its version, so that cargo tells it from the current package.
@@ -52,7 +52,7 @@ pub(crate) fn build(files: &CrateFiles, checkout: &Checkout) -> Result<BuiltRevi
 
     let old = Crate::open(&copy.path_of(&checkout.earlier_dir()))?;
     for library in old.libraries.iter().filter(|old| current.libraries.iter().any(|new| real(new) == real(old))) {
-        output::warning(&format!(
+        console::warning(&format!(
             "both sides use the library in {} as it is now, so its changes are not compared. For those, use --baseline",
             library.display()
         ));

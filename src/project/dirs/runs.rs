@@ -18,7 +18,7 @@ use walkdir::WalkDir;
 
 use super::{git, is_real_folder, is_regular, name_of, size_of, subdirs};
 use crate::lang::go::GoSolution;
-use crate::project::output;
+use crate::report::console;
 use crate::runner::{MANIFEST, StoredCampaign, campaign_files};
 use crate::support::managed_files;
 
@@ -76,7 +76,7 @@ fn create_default(runs: &Path) -> io::Result<()> {
         // Another command has just created it, or the name is taken. This tells which.
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => managed_files::create_dir(runs),
         Ok(()) if runs.is_symlink() => {
-            output::note(&format!(
+            console::note(&format!(
                 "{RUNS} is a link to a directory outside of src. The course's Makefile leaves the results out, but `zip -r` \
                  packs them: use `zip -ry`"
             ));

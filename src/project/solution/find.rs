@@ -1,6 +1,8 @@
 //! Finds the implementation that a command tests.
 
-use super::under_test::{Solution, SolutionKind};
+use super::rust::{CrateSolution, ReferenceSolution, open_module};
+use super::under_test::Solution;
+use crate::lang::go::GoSolution;
 use crate::project::cargo::find::crate_below;
 use crate::project::error::CommandError;
 use crate::project::find_go::{command, solution};
@@ -28,51 +30,45 @@ impl BuiltIn<'_> {
     }
 }
 
-impl Solution {
-    /// Returns the solution that the user selects, or else the program's own implementation.
-    pub(crate) fn find(args: &SolutionArgs, own: BuiltIn<'_>) -> Result<Solution, CommandError> {
-        let BuiltIn { name, implementation, is_raftlab } = own;
-        if !is_raftlab && (args.go.is_some() || args.wasm.is_some() || args.reference) {
-            return Err(CommandError::usage(format!(
-                "this program tests {name}; raftlab itself has --go, --wasm and --reference"
-            )));
-        }
-        if let Some(module) = &args.wasm {
-            return Solution::of_module(module);
-        }
-        match if is_raftlab { solution(args)? } else { None } {
-            Some(solution) => Solution::in_go(solution),
-            None if args.go_version.is_some() => Err(CommandError::usage(
-                "--go-version is for a Go solution, and there is none here: name its directory with --go",
-            )),
-            None if args.reference_raft => Err(CommandError::usage(
-                "--reference-raft is for the services of a Go solution, and there is none here: name its directory with --go",
-            )),
-            None => {
-                if own.is_reference() && !args.reference {
-                    check_reference_is_meant()?;
-                }
-                let kind = if own.is_reference() { SolutionKind::Reference } else { SolutionKind::Crate };
-                Ok(Solution { name: name.to_owned(), implementation: implementation.clone(), program: None, kind })
+/// Returns the solution that the user selects, or else the program's own implementation.
+pub(crate) fn find_solution(args: &SolutionArgs, own: BuiltIn<'_>) -> Result<Box<dyn Solution>, CommandError> {
+    let BuiltIn { name, implementation, is_raftlab } = own;
+    if !is_raftlab && (args.go.is_some() || args.wasm.is_some() || args.reference) {
+        return Err(CommandError::usage(format!(
+            "this program tests {name}; raftlab itself has --go, --wasm and --reference"
+        )));
+    }
+    if let Some(module) = &args.wasm {
+        return open_module(module);
+    }
+    match if is_raftlab { solution(args)? } else { None } {
+        Some(solution) => open_go(solution),
+        None if args.go_version.is_some() => Err(CommandError::usage(
+            "--go-version is for a Go solution, and there is none here: name its directory with --go",
+        )),
+        None if args.reference_raft => Err(CommandError::usage(
+            "--reference-raft is for the services of a Go solution, and there is none here: name its directory with --go",
+        )),
+        None if own.is_reference() => {
+            if !args.reference {
+                check_reference_is_meant()?;
             }
+            Ok(Box::new(ReferenceSolution { name: name.to_owned(), implementation: implementation.clone() }))
         }
+        None => Ok(Box::new(CrateSolution { name: name.to_owned(), implementation: implementation.clone() })),
     }
+}
 
-    /// Returns the same solution with the same Go on the reference Raft, unless it has that already or cannot have it.
-    pub(crate) fn on_reference_raft(&self) -> Option<Solution> {
-        let solution = self.solution().cloned().filter(|_| !self.has_reference_raft())?;
-        self.with_same_go(solution.on_reference_raft().ok()?)
-    }
-
-    /// Returns another version of the solution, whose Raft is in `package`, with the same Go and the same choice of Raft.
-    pub(crate) fn version_in(&self, package: &std::path::Path) -> Option<Solution> {
-        let solution = crate::lang::go::GoSolution::find(package)?;
-        // The search also looks around the folder.
-        if dunce::canonicalize(solution.location()).ok() != dunce::canonicalize(package).ok() {
-            return None;
-        }
-        self.with_same_go(if self.has_reference_raft() { solution.on_reference_raft().ok()? } else { solution })
-    }
+fn open_go(solution: GoSolution) -> Result<Box<dyn Solution>, CommandError> {
+    #[cfg(feature = "go")]
+    return Ok(super::go::GoLabs::open(solution, None));
+    #[cfg(not(feature = "go"))]
+    Err(CommandError::usage(format!(
+        "there is a Go solution in {}, but {}\nOr test raftlab's own Raft:\n  {} --reference",
+        solution.location().display(),
+        crate::project::missing_feature::error("go").message,
+        command()
+    )))
 }
 
 /// Without any solution, raftlab tests its reference. That pass must not be taken for one of the user's code.

@@ -1,16 +1,17 @@
-//! A Go solution, whose labs are compiled on demand. For any other solution, these methods do what `without_go.rs` does.
+//! A Go solution, whose labs are compiled on demand.
 
 use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use rayon::prelude::*;
 
 use super::skeleton::NO_MAPREDUCE;
-use super::under_test::{GoSolutionState, Solution, SolutionKind};
+use super::under_test::{ExecutionQuery, Solution, no_probes_in};
 use crate::analysis::diagnosis::Location;
 use crate::analysis::history::CodeVersion;
 use crate::lang::go::debugger::LineProbe;
-use crate::lang::go::{CoverageMode, GoError, GoSolution, Loader, Programs};
+use crate::lang::go::{CoverageMode, GoError, GoSolution, Loader, Programs, Toolchain};
 use crate::lang::source::{ExecutedLines, Listing, UsedFiles};
 use crate::project::builds::{LazyGoBuilder, name_of, origin_of};
 use crate::project::cached::CacheInputs;
@@ -21,82 +22,136 @@ use crate::project::go_version::choose;
 use crate::project::options::SolutionArgs;
 use crate::project::probed::ProbedSolution;
 use crate::project::probed_go::ProbedGo;
-use crate::runner::{OnDemandBuilder, PlannedTest, RunConfig, run_once};
-use crate::sim::base::{Seed, SourceLocation};
-use crate::tester::cluster::LabKind;
+use crate::project::workers::WorkerKind;
+use crate::runner::{OnDemandBuilder, PlannedTest, StoredCampaign, run_once};
+use crate::tester::cluster::{Implementation, LabKind};
 use crate::tester::lab::Test;
 
-impl GoSolutionState {
-    fn solution(solution: GoSolution, toolchain: Option<crate::lang::go::Toolchain>) -> Solution {
-        let programs = Programs::new(&solution);
-        let implementation = programs.clone().into();
-        let kind =
-            SolutionKind::Go(Box::new(GoSolutionState { solution, programs, toolchain, builds: None, lease: None }));
-        Solution { name: String::new(), implementation, program: None, kind }
-    }
+pub(super) struct GoLabs {
+    solution: GoSolution,
+    programs: Programs,
+    implementation: Implementation,
+    /// The version of Go, once it is chosen.
+    toolchain: Option<Toolchain>,
+    // `prepare` sets the remaining fields.
+    name: String,
+    digest: Option<String>,
+    builds: Option<Arc<LazyGoBuilder>>,
+    /// Keeps the files of the programs in the cache.
+    lease: Option<CacheLease>,
 }
 
-impl Solution {
-    pub(super) fn in_go(solution: GoSolution) -> Result<Solution, CommandError> {
-        Ok(GoSolutionState::solution(solution, None))
-    }
-
-    pub(super) fn with_same_go(&self, solution: GoSolution) -> Option<Solution> {
-        Some(GoSolutionState::solution(solution, self.go()?.toolchain.clone()))
-    }
-
-    fn go(&self) -> Option<&GoSolutionState> {
-        if let SolutionKind::Go(go) = &self.kind { Some(go) } else { None }
+impl GoLabs {
+    pub(super) fn open(solution: GoSolution, toolchain: Option<Toolchain>) -> Box<dyn Solution> {
+        let programs = Programs::new(&solution);
+        let implementation = programs.clone().into();
+        let name = String::new();
+        Box::new(GoLabs {
+            solution,
+            programs,
+            implementation,
+            toolchain,
+            name,
+            digest: None,
+            builds: None,
+            lease: None,
+        })
     }
 
     fn builds(&self) -> Option<&Arc<LazyGoBuilder>> {
-        self.go()?.builds.as_ref()
+        self.builds.as_ref()
     }
 
-    pub(super) fn solution(&self) -> Option<&GoSolution> {
-        Some(&self.go()?.solution)
+    /// Compiles what a test needs with a probe at one `line`, or else at every statement.
+    fn build_with_probes(&self, test: &Test, line: Option<&LineProbe>) -> Result<ProbedGo, CommandError> {
+        match self.builds() {
+            Some(builds) if self.can_have_probes() => ProbedGo::build(builds, &self.programs, test, line),
+            _ => Err(self.without_probes()),
+        }
+    }
+}
+
+impl Solution for GoLabs {
+    fn name(&self) -> &str {
+        &self.name
     }
 
-    pub(crate) fn has_go_adapter(&self) -> bool {
-        self.solution().is_some_and(GoSolution::has_adapter)
+    fn implementation(&self) -> &Implementation {
+        &self.implementation
     }
 
-    /// Lets the runs note which statements they execute. This must precede [`Solution::prepare`].
-    pub(crate) fn measure_coverage(&mut self) -> Result<(), CommandError> {
-        let SolutionKind::Go(go) = &mut self.kind else { return Err(Solution::without_coverage()) };
-        go.programs.measures.coverage = true;
+    fn sources(&self) -> Option<PathBuf> {
+        Some(self.solution.location())
+    }
+
+    fn course_repository(&self) -> Option<&GoSolution> {
+        Some(&self.solution)
+    }
+
+    fn on_reference_raft(&self) -> Option<Box<dyn Solution>> {
+        if self.solution.has_reference_raft {
+            return None;
+        }
+        Some(GoLabs::open(self.solution.clone().on_reference_raft().ok()?, self.toolchain.clone()))
+    }
+
+    fn version_in(&self, package: &Path) -> Option<Box<dyn Solution>> {
+        let mut solution = GoSolution::find(package)?;
+        // The search also looks around the folder.
+        if dunce::canonicalize(solution.location()).ok() != dunce::canonicalize(package).ok() {
+            return None;
+        }
+        if self.solution.has_reference_raft {
+            solution = solution.on_reference_raft().ok()?;
+        }
+        Some(GoLabs::open(solution, self.toolchain.clone()))
+    }
+
+    fn worker_for(&self, tests: &[Arc<Test>]) -> WorkerKind {
+        if tests.iter().all(|test| test.lab() == LabKind::Raft) { WorkerKind::Light } else { WorkerKind::Heavy }
+    }
+
+    fn program(&self) -> Option<&str> {
+        self.digest.as_deref()
+    }
+
+    fn differs_from(&self, earlier: &StoredCampaign) -> bool {
+        // Each program has a hash, and the campaign can have had more programs. The tester's settings follow a `+`.
+        let mut hashes = self.digest.iter().filter_map(|all| all.split('+').next()).flat_map(|all| all.split(' '));
+        if hashes.any(|hash| !earlier.manifest.program.contains(hash)) {
+            return true;
+        }
+        earlier.used_files().map_or(true, |used| self.changed_file(&used).is_some())
+    }
+
+    fn measure_coverage(&mut self) -> Result<(), CommandError> {
+        self.programs.measures.coverage = true;
         Ok(())
     }
 
-    /// Lets each run in Go note its own lines, so that no run has to be played again for that. This must precede
-    /// [`Solution::prepare`].
-    pub(crate) fn measure_each_run(&mut self) {
-        if let SolutionKind::Go(go) = &mut self.kind {
-            go.programs.measures.each_run = true;
-        }
+    fn measure_each_run(&mut self) {
+        self.programs.measures.each_run = true;
     }
 
-    /// Returns which of these `lines` some finished runs of a test have executed, unless this is no solution in Go.
-    pub(crate) fn executions_in_go(
-        &self,
-        test: &Test,
-        config: &RunConfig,
-        seeds: &[Seed],
-        lines: &BTreeSet<SourceLocation>,
-    ) -> Option<Vec<ExecutedLines>> {
-        let (builds, go) = self.builds().zip(self.go())?;
-        if go.programs.measures.each_run {
+    fn measures_each_run(&self) -> bool {
+        self.programs.measures.each_run
+    }
+
+    fn executions(&self, query: &ExecutionQuery<'_>) -> Option<Vec<ExecutedLines>> {
+        let ExecutionQuery { test, config, seeds, lines, .. } = *query;
+        let builds = self.builds()?;
+        if self.programs.measures.each_run {
             // A run from the cache has not been measured, so it is played again on the same machines.
-            let known = seeds.iter().zip(go.programs.executions(seeds, lines));
+            let known = seeds.iter().zip(self.programs.executions(seeds, lines));
             let missing = Vec::from_iter(known.filter(|(_, execution)| !execution.is_measured).map(|(seed, _)| *seed));
             missing.par_iter().for_each(|seed| {
                 if let Some(slow) = run_once(test, config, *seed, None, None).slow_seed(test, *seed) {
                     run_once(test, config, slow, None, None);
                 }
             });
-            return Some(go.programs.executions(seeds, lines));
+            return Some(self.programs.executions(seeds, lines));
         }
-        let mut measured = go.programs.detached(None);
+        let mut measured = self.programs.detached(None);
         measured.measures = CoverageMode { coverage: false, each_run: true };
         test.lab().programs().into_iter().try_for_each(|part| builds.load_into(part, &measured)).ok()?;
         let config = config.with_factory(Arc::new(measured.clone()));
@@ -104,34 +159,28 @@ impl Solution {
         Some(measured.executions(seeds, lines))
     }
 
-    /// Returns its name, and the version or folder of a library in Go once that is compiled.
-    pub(crate) fn full_name(&self) -> String {
+    fn full_name(&self) -> String {
         match self.builds().map(|builds| builds.origins()).filter(|origins| !origins.is_empty()) {
             Some(origins) => format!("{} with the library {}", self.name, origins.join(", ")),
             None => self.name.clone(),
         }
     }
 
-    /// Identifies the code of the prepared tests.
-    pub(crate) fn code(&self, tests: &[PlannedTest]) -> CodeVersion {
+    fn code(&self, tests: &[PlannedTest]) -> CodeVersion {
         match self.builds() {
             Some(builds) => builds.code(tests, &self.implementation.0.tester().mark()),
-            None => self.rust_code(tests),
+            None => CodeVersion::default(),
         }
     }
 
-    /// Returns the source files, as far as they are known. Those of a solution in Go are known once it is built.
-    pub(crate) fn listing(&self) -> Listing {
-        self.go().map_or_else(|| self.rust_listing(), |go| go.programs.listing())
+    fn listing(&self) -> Listing {
+        self.programs.listing()
     }
 
-    /// Returns the source files of these tests without compiling them, even if their labs are still the course's skeleton.
-    pub(crate) fn listing_for(&self, tests: &[PlannedTest]) -> Listing {
-        let Some((go, toolchain)) = self.go().and_then(|go| Some((go, go.toolchain.clone()?))) else {
-            return self.listing();
-        };
+    fn listing_for(&self, tests: &[PlannedTest]) -> Listing {
+        let Some(toolchain) = self.toolchain.clone() else { return self.listing() };
         let cache = cache::dir();
-        let loader = Loader::with(&go.solution, toolchain, &cache, 1);
+        let loader = Loader::with(&self.solution, toolchain, &cache, 1);
         let parts: BTreeSet<LabKind> = tests.iter().flat_map(|planned| planned.test.lab().programs()).collect();
         // A lab that is missing, or that has a syntax error, has no lines.
         let listings = parts.into_iter().filter_map(|part| loader.read(part, &mut drop).ok()?.listing().ok());
@@ -139,25 +188,16 @@ impl Solution {
         listings.fold(self.listing(), |all, listing| all.and(&listing))
     }
 
-    /// Returns the line of a loop in Go whose short sleeps have made the runs so far slow.
-    pub(crate) fn costly_poll(&self) -> Option<String> {
-        self.go()?.programs.costly_poll()
+    fn costly_poll(&self) -> Option<String> {
+        self.programs.costly_poll()
     }
 
-    /// Returns what a test needs, with a probe at every statement.
-    pub(crate) fn probed(&self, test: &Test) -> Result<Box<dyn ProbedSolution>, CommandError> {
-        if self.is_in_go() { Ok(Box::new(self.probed_go(test, None)?)) } else { self.rust_probes() }
+    fn probed(&self, test: &Test) -> Result<Box<dyn ProbedSolution>, CommandError> {
+        Ok(Box::new(self.build_with_probes(test, None)?))
     }
 
-    /// Reads what these tests need, for this many workers. Adds the version of Go to `args`.
-    pub(crate) fn prepare(
-        &mut self,
-        tests: &[Arc<Test>],
-        args: &mut SolutionArgs,
-        jobs: usize,
-    ) -> Result<(), CommandError> {
-        let SolutionKind::Go(own) = &mut self.kind else { return Ok(()) };
-        let (solution, programs) = (&own.solution, &own.programs);
+    fn prepare(&mut self, tests: &[Arc<Test>], args: &mut SolutionArgs, jobs: usize) -> Result<(), CommandError> {
+        let (solution, programs) = (&self.solution, &self.programs);
         let parts: BTreeSet<LabKind> = tests.iter().flat_map(|test| test.lab().programs()).collect();
         let has_raft = parts.iter().any(|part| part.has_raft());
         if !solution.is_started && has_raft {
@@ -174,102 +214,93 @@ impl Solution {
             }));
         }
         let cache = cache::dir();
-        own.lease = Some(CacheLease::take(&solution.build_dir(&cache))?);
-        let go = own.toolchain.take().map_or_else(|| choose(solution.root(), args.go_version.as_deref()), Ok)?;
+        self.lease = Some(CacheLease::take(&solution.build_dir(&cache))?);
+        let go = self.toolchain.take().map_or_else(|| choose(solution.root(), args.go_version.as_deref()), Ok)?;
         // The explanation of a failure uses all cores.
         let loader =
-            Loader::with(solution, own.toolchain.insert(go).clone(), &cache, jobs.max(rayon::current_num_threads()));
+            Loader::with(solution, self.toolchain.insert(go).clone(), &cache, jobs.max(rayon::current_num_threads()));
         let go = args.go_version.insert(loader.version().to_owned());
-        loader.prepare(crate::project::output::setting_up_go)?;
+        loader.prepare(crate::report::console::setting_up_go)?;
         let builds = LazyGoBuilder::read(&loader, programs, &parts);
         let names: Vec<String> = parts.iter().map(|part| name_of(solution, *part)).collect();
         self.name = format!("the Go {} ({}, {go})", names.join(", "), origin_of(solution));
-        self.program = Some(builds.digest() + &self.implementation.0.tester().mark());
-        own.builds = Some(Arc::new(builds));
+        self.digest = Some(builds.digest() + &self.implementation.0.tester().mark());
+        self.builds = Some(Arc::new(builds));
         Ok(())
     }
 
-    /// Compiles what one of the prepared tests needs.
-    pub(crate) fn build(&self, test: &Test) -> Result<(), CommandError> {
+    fn build(&self, test: &Test) -> Result<(), CommandError> {
         self.builds().map_or(Ok(()), |builds| builds.load_for(test))
     }
 
-    /// Compiles the same with a probe at one `line`, or else at every statement.
-    pub(crate) fn probed_go(&self, test: &Test, line: Option<&LineProbe>) -> Result<ProbedGo, CommandError> {
-        match self.builds().zip(self.go()) {
-            Some((builds, go)) if self.can_have_probes() => ProbedGo::build(builds, &go.programs, test, line),
-            _ => Err(self.without_probes()),
-        }
+    fn probed_at(&self, test: &Test, line: &LineProbe) -> Result<ProbedGo, CommandError> {
+        self.build_with_probes(test, Some(line))
     }
 
-    /// Returns what compiles the other labs during a campaign. It prints its notes above the `progress`.
-    pub(crate) fn builder(&self, progress: Option<indicatif::ProgressBar>) -> Option<Arc<dyn OnDemandBuilder>> {
-        let builds = self.builds()?.clone();
-        if let Some(progress) = progress {
-            builds.set_progress(progress);
-        }
-        Some(builds)
+    fn can_have_probes(&self) -> bool {
+        !self.solution.has_adapter()
     }
 
-    /// Returns what identifies its results in the cache. There is none for Rust, whose code can read anything.
-    pub(crate) fn inputs(&self) -> Option<Arc<dyn CacheInputs>> {
+    fn without_probes(&self) -> CommandError {
+        no_probes_in("a library in Go")
+    }
+
+    fn builder(&self) -> Option<Arc<dyn OnDemandBuilder>> {
         Some(self.builds()?.clone())
     }
 
-    /// Returns a digest of all that the build and the runs of a test can read, if raftlab can see that.
-    pub(crate) fn version_digest(&self, test: &Test) -> Option<String> {
+    fn inputs(&self) -> Option<Arc<dyn CacheInputs>> {
+        Some(self.builds()?.clone())
+    }
+
+    fn version_digest(&self, test: &Test) -> Option<String> {
         Some(self.builds()?.version_digest(test)? + &self.implementation.0.tester().mark())
     }
 
-    /// The same for only the files that its servers can read.
-    pub(crate) fn data_digest(&self, test: &Test) -> Option<String> {
+    fn data_digest(&self, test: &Test) -> Option<String> {
         Some(self.builds()?.data_digest(test))
     }
 
-    /// Returns the error of the first lab that has not compiled.
-    pub(crate) fn failed_build(&self) -> Option<CommandError> {
+    fn failed_build(&self) -> Option<CommandError> {
         self.builds()?.failure()
     }
 
-    /// Returns the files of the solution that its servers have used so far.
-    pub(crate) fn used_files(&self) -> UsedFiles {
+    fn used_files(&self) -> UsedFiles {
         self.builds().map(|builds| builds.used_files()).unwrap_or_default()
     }
 
-    /// Describes the first of the files of an `earlier` campaign that is different now.
-    pub(crate) fn changed_file(&self, earlier: &UsedFiles) -> Option<String> {
+    fn changed_file(&self, earlier: &UsedFiles) -> Option<String> {
         self.builds()?.changed_file(earlier)
     }
 
-    /// Returns the cover profile of the runs so far, and its summary.
-    pub(crate) fn coverage(&self, verbose: bool) -> Option<(String, String)> {
+    fn coverage(&self, verbose: bool) -> Option<(String, String)> {
         use crate::report::coverage::{profile, summary};
-        let coverage = self.go().filter(|go| go.programs.measures.coverage)?.programs.coverage();
+        if !self.programs.measures.coverage {
+            return None;
+        }
+        let coverage = self.programs.coverage();
         Some((profile(&coverage), summary(&coverage, &self.listing(), verbose)))
     }
 
-    /// Lets another thread look for the [`Solution::course_errors`] of the compiled labs among these tests.
-    pub(crate) fn begin_course_checks(&self, tests: &[PlannedTest]) {
+    fn begin_course_checks(&self, tests: &[PlannedTest]) {
         let Some(builds) = self.builds().cloned() else { return };
         let built = tests.iter().filter(|planned| planned.test.info.is_of_course() && builds.is_built(&planned.test));
         let labs = BTreeSet::from_iter(built.map(|planned| planned.test.lab()));
         std::thread::spawn(move || labs.into_iter().for_each(|lab| drop(builds.course_errors(lab))));
     }
 
-    /// Returns the lines that make the course's own command fail in these labs, whatever the runs do.
-    pub(crate) fn course_errors(&self, labs: &BTreeSet<LabKind>) -> Result<Vec<Location>, CommandError> {
-        let Some((builds, go)) = self.builds().zip(self.go()) else { return Ok(vec![]) };
+    fn course_errors(&self, labs: &BTreeSet<LabKind>) -> Result<Vec<Location>, CommandError> {
+        let Some(builds) = self.builds() else { return Ok(vec![]) };
         let mut errors = BTreeSet::new();
         for lab in labs {
             errors.extend(builds.course_errors(*lab)?);
         }
-        Ok(if errors.is_empty() { vec![] } else { located(&go.programs, &Vec::from_iter(errors)) })
+        Ok(if errors.is_empty() { vec![] } else { located(&self.programs, &Vec::from_iter(errors)) })
     }
 
-    /// Returns what `go vet` finds in the compiled labs.
-    pub(crate) fn vet(&self) -> Vec<Location> {
-        let Some((builds, go)) = self.builds().zip(self.go()) else { return vec![] };
-        located(&go.programs, &builds.vet())
+    fn vet(&self) -> Vec<Location> {
+        let Some(builds) = self.builds() else { return vec![] };
+        located(&self.programs, &builds.vet())
     }
 }
 

@@ -15,10 +15,10 @@ use crate::tester::cluster::LabKind;
 use crate::tester::cluster::library::LibraryOffer;
 use crate::tester::lab::{Edition, Lab, LabPart, LabTexts, SelectError, ServiceEdition, Test, Year};
 
-impl Solution {
+impl dyn Solution {
     fn lab(&self, args: &LabArgs) -> Result<Lab, CommandError> {
-        let mut lab = lab_of(args, self.solution(), ServiceEdition::default())?;
-        if args.labs.is_empty() && !self.implementation.0.profile().has_course_interface {
+        let mut lab = lab_of(args, self.course_repository(), ServiceEdition::default())?;
+        if args.labs.is_empty() && !self.implementation().0.profile().has_course_interface {
             lab.parts.push(LabPart::of_libraries());
         }
         Ok(lab)
@@ -32,12 +32,12 @@ impl Solution {
         filter: Option<&Regex>,
     ) -> Result<Vec<Arc<Test>>, CommandError> {
         let lab = self.lab(args)?;
-        let mut tests = select(&lab, args, self.solution(), names, filter)?;
+        let mut tests = select(&lab, args, self.course_repository(), names, filter)?;
         if self.has_reference_raft() {
             leave_out_raft(&mut tests)?;
         }
-        keep_applicable(&mut tests, self.implementation.0.offer(), self.implementation.0.profile())?;
-        if !self.implementation.0.profile().has_course_interface {
+        keep_applicable(&mut tests, self.implementation().0.offer(), self.implementation().0.profile())?;
+        if !self.implementation().0.profile().has_course_interface {
             // The course's tester cannot run a library, so there is no verdict of the course.
             for test in &mut tests {
                 Arc::make_mut(&mut Arc::make_mut(test).info).course_name.clear();
@@ -52,7 +52,7 @@ impl Solution {
             return Ok(vec![]);
         }
         let lab = self.lab(args)?;
-        let named = select(&lab, args, self.solution(), names, None)?;
+        let named = select(&lab, args, self.course_repository(), names, None)?;
         let mut tests = lab.x_tests_for(names);
         tests.retain(|test| named.iter().all(|own| own.info != test.info));
         tests.retain(|test| self.has_service_of(test) && !self.has_not_started(test));
@@ -75,7 +75,7 @@ impl Solution {
         let all = ["all".to_owned()];
         let mut left_out = Vec::new();
         for name in if names.is_empty() { &all } else { names } {
-            let selected = |filter| select(&lab, args, self.solution(), std::slice::from_ref(name), filter);
+            let selected = |filter| select(&lab, args, self.course_repository(), std::slice::from_ref(name), filter);
             let is_everything = selected(None)?.len() == lab.tests().count();
             let named = selected(filter)?;
             let has_run = named.iter().any(|test| is_kept(test));
@@ -106,12 +106,12 @@ impl Solution {
 
     /// Returns the labs whose numbers its tests have.
     pub(crate) fn labs(&self, args: &LabArgs) -> ServiceEdition {
-        labs_of(args, self.solution())
+        labs_of(args, self.course_repository())
     }
 
     /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them.
     pub(crate) fn keep_edition(&self, tests: &mut Vec<Arc<Test>>, names: &[String]) {
-        let Some(solution) = self.solution().filter(|solution| !solution.has_adapter()) else { return };
+        let Some(solution) = self.course_repository().filter(|solution| !solution.has_adapter()) else { return };
         let syllabus = solution.syllabus();
         let is_named = |test: &Test| {
             names
@@ -122,7 +122,7 @@ impl Solution {
         let foreign: Vec<String> = tests.iter().filter(|test| is_foreign(test)).map(|test| test.path()).collect();
         if !foreign.is_empty() && foreign.len() < tests.len() {
             tests.retain(|test| !is_foreign(test));
-            crate::project::output::note(&format!(
+            crate::report::console::note(&format!(
                 "skipping tests that are not in the {}; they only run by name: {}",
                 if syllabus.is_foreign() { "tests of this repository".to_owned() } else { solution.origin() },
                 foreign.join(" ")
@@ -151,7 +151,7 @@ fn keep_applicable(
                 "{text}; docs/reference/adapters.md says how a library's adapter declares that"
             )));
         }
-        crate::project::output::say(&text);
+        crate::report::console::say(&text);
     }
     Ok(())
 }
@@ -167,7 +167,7 @@ fn leave_out_raft(tests: &mut Vec<Arc<Test>>) -> Result<(), CommandError> {
             "{first} tests Raft alone, which --reference-raft replaces; name a test of a service, or leave the option out"
         )));
     }
-    crate::project::output::say("--reference-raft leaves out the tests of Raft alone");
+    crate::report::console::say("--reference-raft leaves out the tests of Raft alone");
     Ok(())
 }
 

@@ -10,7 +10,7 @@ use crate::tester::lab::{SkeletonDifferences, Test};
 
 pub(super) const NO_MAPREDUCE: &str = "raftlab does not cover lab 1, MapReduce: use the course's own tests for it";
 
-impl Solution {
+impl dyn Solution {
     /// Compares a solution in Go with MIT's skeleton, and leaves out the tests that raftlab cannot run on it. Fails if no other
     /// test is left. The user has selected them by `names`.
     pub(crate) fn compare_skeleton(
@@ -18,7 +18,7 @@ impl Solution {
         tests: &mut Vec<Arc<Test>>,
         names: &[String],
     ) -> Result<SkeletonDifferences, CommandError> {
-        let Some(solution) = self.solution() else { return Ok(SkeletonDifferences::default()) };
+        let Some(solution) = self.course_repository() else { return Ok(SkeletonDifferences::default()) };
         let is_of_whole_part = |test: &Test| {
             names.is_empty() || names.iter().any(|name| name == "all" || test.info.part.eq_ignore_ascii_case(name))
         };
@@ -37,8 +37,9 @@ impl Solution {
 
     /// Returns the error for a repository in which the student has started no lab.
     pub(crate) fn untouched(&self, all: &[Arc<Test>]) -> Option<CommandError> {
-        let solution =
-            self.solution().filter(|solution| solution.contents().iter().all(|(_, is_started)| !is_started))?;
+        let solution = self
+            .course_repository()
+            .filter(|solution| solution.contents().iter().all(|(_, is_started)| !is_started))?;
         let is_first = |test: &&Arc<Test>| {
             matches!(test.lab(), LabKind::Single | LabKind::Single2024) && self.has_not_started(test)
         };
@@ -62,18 +63,18 @@ impl Solution {
 
     /// Returns whether the implementation has the service that a test needs, if it needs one.
     pub(crate) fn has_service_of(&self, test: &Test) -> bool {
-        self.implementation.0.has(test.lab())
+        self.implementation().0.has(test.lab())
     }
 
     /// Returns whether a test needs a method for snapshots that its Raft does not have.
     pub(crate) fn lacks_snapshots_for(&self, test: &Test) -> bool {
-        let factory = &self.implementation.0;
+        let factory = &self.implementation().0;
         test.needs_snapshot_method(factory.hides_snapshots()) && !factory.has_snapshots()
     }
 
     /// Returns whether this is a solution in which a package that the test needs is still the course's skeleton.
     pub(crate) fn has_not_started(&self, test: &Test) -> bool {
-        let Some(solution) = self.solution() else { return false };
+        let Some(solution) = self.course_repository() else { return false };
         let lab = test.lab();
         if lab.has_raft() && !solution.is_started {
             return true;
@@ -91,11 +92,11 @@ impl Solution {
         let path = test.path();
         let lab = test.lab();
         let title = lab.title();
-        let contents = self.solution().map(GoSolution::contents).unwrap_or_default();
+        let contents = self.course_repository().map(GoSolution::contents).unwrap_or_default();
         // The sharded service may only lack its controller.
         let missing = if contents.contains(&(lab, true)) { LabKind::Controller } else { lab };
-        CommandError::usage(match (self.solution(), lab.service()) {
-            _ if !self.implementation.0.profile().has_course_interface => {
+        CommandError::usage(match (self.course_repository(), lab.service()) {
+            _ if !self.implementation().0.profile().has_course_interface => {
                 format!("{path} tests a {title}, and a library only runs the tests of Raft")
             }
             (Some(solution), _) if contents.contains(&(missing, false)) => {

@@ -6,8 +6,8 @@ use std::path::Path;
 use toml::Table;
 
 use super::super::error::CommandError;
-use super::super::output;
 use crate::lang::source::RaftlabDependency;
+use crate::report::console;
 
 /// Checks that `folder` contains raftlab.
 pub(crate) fn in_source_dir(folder: &Path) -> Result<RaftlabDependency, CommandError> {
@@ -31,7 +31,7 @@ pub(crate) fn in_source_dir(folder: &Path) -> Result<RaftlabDependency, CommandE
     }
     let (own, version) = (env!("CARGO_PKG_VERSION"), package("version").unwrap_or("another"));
     if version != own {
-        output::warning(&format!("this is raftlab {own}, but {} holds version {version}", folder.display()));
+        console::warning(&format!("this is raftlab {own}, but {} holds version {version}", folder.display()));
     }
     let whole = dunce::canonicalize(folder).map_err(|error| wrong(error.to_string()))?;
     Ok(RaftlabDependency::Folder(whole))

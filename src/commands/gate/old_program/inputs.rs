@@ -40,7 +40,7 @@ impl CrateInputs {
         let mut digest = Digest::EMPTY;
         // For a dependency from Git or from a registry, raftlab's folder contains its revision.
         let raftlab = (env!("CARGO_PKG_VERSION"), env!("CARGO_MANIFEST_DIR"));
-        digest.bytes(format!("{snapshot} {raftlab:?} {}", plan.solution.name).as_bytes());
+        digest.bytes(format!("{snapshot} {raftlab:?} {}", plan.solution.name()).as_bytes());
         for shared in inputs_of_this_program().iter().filter(|input| !input.starts_with(&repository.top)) {
             digest.word(Digest::of_many(&fs::read(shared).unwrap_or_default()).bits());
         }

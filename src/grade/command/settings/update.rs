@@ -8,7 +8,7 @@ use crate::grade::args::GradeArgs;
 use crate::grade::command::choice::{CHANGE, indented, unclear};
 use crate::grade::{ClassDecision, ClassFile, CommandEffect, Grade, StatedDecision, StatedIn};
 use crate::project::error::CommandError;
-use crate::project::output;
+use crate::report::console;
 use crate::tester::lab::ServiceEdition;
 
 /// Returns the class that the options describe, without any folder.
@@ -136,7 +136,7 @@ fn apply(
     }
     if !kept.is_empty() && !args.keep_decisions {
         let remedy = format!("Add {CHANGE} to undo them.");
-        output::say(&format!("the class keeps your later decisions:{}\n{remedy}", indented(&kept)));
+        console::say(&format!("the class keeps your later decisions:{}\n{remedy}", indented(&kept)));
     }
     Ok(has_changed)
 }
