@@ -16,8 +16,8 @@ pub(super) fn run(args: TestArgs, arguments: &[OsString], own: BuiltIn<'_>) -> R
     let resume = ResumeCommand::of(&args, arguments);
     let compared = args.baseline.clone();
     let plan = resolve(args, CampaignCommand::Test, own)?;
-    if old_program::is_old_program() {
-        return old_program::serve(plan);
+    if let Some(request) = old_program::request_of_gate()? {
+        return old_program::serve(plan, request);
     }
     let outcome = if compared.baseline.is_some() || compared.save_baseline.is_some() {
         baseline::run(plan, &compared)?

@@ -9,6 +9,7 @@
 //! | `student_crate` | The files of a new crate |
 //! | `find_go`, `builds` | Decides which Go solution a command means; compiles its labs when a test needs them |
 //! | `go_version`, `new_go` | Chooses the version of Go; checks a version that is newer than raftlab |
+//! | `child` | The channel to another raftlab process |
 //! | `probed`, `probed_go`, `probed_crate` | Builds of a solution with probes, which record its statements |
 //! | `dirs` | Where results, snapshots and compiled solutions are kept |
 //! | `cached` | The cached results that a check or a gate need not compute again |
@@ -21,6 +22,7 @@
 pub(crate) mod builds;
 pub(crate) mod cached;
 pub(crate) mod cargo;
+pub(crate) mod child;
 pub(crate) mod dirs;
 pub(crate) mod error;
 pub(crate) mod find_go;

@@ -1,23 +1,22 @@
 //! Lets the copy of a crate with probes explain a run.
 //!
-//! That copy is a program of its own. It is started as `raftlab replay`, with a variable that names a file with an [`ProbedRequest`]. It replaces that
-//! file with its answer. Both programs contain the same raftlab, so these messages can change in any release.
+//! That copy is a program of its own. It is started as `raftlab replay`, with a [`ProbedRequest`].
 
 use std::ffi::OsString;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::path::PathBuf;
+use std::process::Command;
 use std::sync::{Arc, OnceLock};
 use std::{fs, io};
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use tempfile::{NamedTempFile, TempPath};
 
 use crate::analysis::diagnosis::{Diagnosis, ProbedCopy, ReplayDiagnoses};
+use crate::lang::rust::probes::ProbeTable;
 use crate::lang::source::{ExecutedLines, RustPackage};
-use crate::project::cargo::probed::{ProbedProgram, build, run_until};
+use crate::project::cargo::probed::{ProbedProgram, build};
+use crate::project::child::{ChildOutput, ChildProcess, request_of_parent, send_to_parent};
 use crate::project::error::{CommandError, Exit};
-use crate::project::output;
 use crate::project::solution::ExecutionQuery;
 use crate::report::console;
 use crate::report::{TYPED_PROGRAM, typed_program};
@@ -49,6 +48,16 @@ pub(crate) struct ProbedRequest {
     folder: PathBuf,
 }
 
+/// The name of the field keeps a print such as `[]` from counting as the answer.
+#[derive(Serialize, Deserialize)]
+struct ProbedAnswer<T> {
+    answer: T,
+}
+
+pub(crate) fn reply(answer: &impl Serialize) {
+    send_to_parent(&ProbedAnswer { answer });
+}
+
 static ORDER: OnceLock<ProbedRequest> = OnceLock::new();
 
 /// Returns the order of this process, if it is a copy with probes.
@@ -56,24 +65,15 @@ pub(crate) fn order() -> Option<&'static ProbedRequest> {
     ORDER.get()
 }
 
-fn read<T: DeserializeOwned>(file: &Path) -> io::Result<T> {
-    Ok(serde_json::from_slice(&fs::read(file)?)?)
-}
-
 /// Reads the order and the table of probes, if there are any. This must precede all runs.
 pub(crate) fn take_order() -> Result<(), CommandError> {
-    let Some(file) = std::env::var_os(VARIABLE) else { return Ok(()) };
-    let unreadable = |error| CommandError::environment(format!("cannot read the file that {VARIABLE} names: {error}"));
-    let order: ProbedRequest = read(Path::new(&file)).map_err(unreadable)?;
-    read::<crate::lang::rust::probes::ProbeTable>(&order.table).map_err(unreadable)?.install(&order.folder);
+    let Some(order) = request_of_parent::<ProbedRequest>(VARIABLE)? else { return Ok(()) };
+    let table: io::Result<ProbeTable> = fs::read(&order.table).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+    table
+        .map_err(|error| CommandError::environment(format!("cannot read the table of probes: {error}")))?
+        .install(&order.folder);
     ORDER.get_or_init(|| order);
     Ok(())
-}
-
-pub(crate) fn reply(answer: &impl Serialize) -> Result<Exit, CommandError> {
-    let file = std::env::var_os(VARIABLE).expect("only a process with an order replies");
-    fs::write(file, serde_json::to_vec(answer).expect("all keys are text")).map_err(CommandError::environment)?;
-    Ok(Exit::Passed)
 }
 
 /// The copy of the running program's crate. It is built when it is first needed.
@@ -97,7 +97,7 @@ impl ProbedCrate {
         task: ProbedTask,
         digest: Digest,
         gives_up: &dyn Fn() -> bool,
-    ) -> io::Result<(Command, TempPath)> {
+    ) -> io::Result<(Command, ProbedRequest)> {
         let announce = || console::info("compiling a copy of your crate that records each statement");
         let built = BUILT.get_or_init(|| build(&self.package, &announce, gives_up).map_err(|error| error.to_string()));
         let built = built.as_ref().map_err(|reason| io::Error::other(reason.clone()))?;
@@ -107,18 +107,12 @@ impl ProbedCrate {
             table: built.table.clone(),
             folder: self.package.folder.clone(),
         };
-        let file = NamedTempFile::new()?.into_temp_path();
-        fs::write(&file, serde_json::to_vec(&order)?)?;
         let mut command = Command::new(&built.program);
-        command
-            .env(VARIABLE, &file)
-            .env("CARGO_MANIFEST_DIR", &self.package.folder)
-            .env(TYPED_PROGRAM, typed_program());
-        command.env_remove(output::RESERVED_STDOUT);
-        Ok((command, file))
+        command.env("CARGO_MANIFEST_DIR", &self.package.folder).env(TYPED_PROGRAM, typed_program());
+        Ok((command, order))
     }
 
-    pub(crate) fn perform<T: DeserializeOwned>(
+    pub(crate) fn perform<T: DeserializeOwned + Send + 'static>(
         &self,
         task: ProbedTask,
         result: &RunResult,
@@ -137,17 +131,21 @@ impl ProbedCrate {
         self.replay(self.command(task, Digest::EMPTY, gives_up)?, (&test.path(), Seed(0)), config, gives_up)
     }
 
-    fn replay<T: DeserializeOwned>(
+    fn replay<T: DeserializeOwned + Send + 'static>(
         &self,
-        (mut command, file): (Command, TempPath),
+        (mut command, order): (Command, ProbedRequest),
         (test, seed): (&str, Seed),
         config: &RunConfig,
         gives_up: &dyn Fn() -> bool,
     ) -> io::Result<T> {
         command.args(["replay", test, &format!("--seed={seed}")]).args(&self.options);
         command.args(config.ends_hangs.then_some("--end-hangs"));
-        let status = run_until(command.stdout(Stdio::null()).stderr(Stdio::null()), gives_up)?;
-        read(&file).map_err(|_| io::Error::other(format!("the copy has ended without an answer ({status})")))
+        let mut copy = ChildProcess::start(&mut command, VARIABLE, &order, ChildOutput::Messages)?;
+        match copy.receive(&mut || gives_up()) {
+            Some(ProbedAnswer { answer }) => Ok(answer),
+            None if gives_up() => Err(io::ErrorKind::Interrupted.into()),
+            None => Err(io::Error::other(format!("the copy has ended without an answer ({})", copy.wait()?))),
+        }
     }
 
     /// Lets the copy answer the query about a run that these arguments ask.
@@ -157,8 +155,9 @@ impl ProbedCrate {
                 "cannot show your statements, because a copy of your crate with probes did not work: {error}. `replay --states` shows each change of Raft's variables, and the trace has your prints"
             ))
         };
-        let (mut command, _order) = self.command(ProbedTask::Answer, run.digest, &|| false).map_err(cannot)?;
-        let status = command.args(arguments).status().map_err(cannot)?;
+        let (mut command, order) = self.command(ProbedTask::Answer, run.digest, &|| false).map_err(cannot)?;
+        let copy = ChildProcess::<()>::start(command.args(arguments), VARIABLE, &order, ChildOutput::Inherited);
+        let status = copy.and_then(|mut copy| copy.wait()).map_err(cannot)?;
         let exit = [Exit::Passed, Exit::Failed, Exit::Usage, Exit::Environment]
             .into_iter()
             .find(|exit| status.code() == Some(*exit as i32));

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use crate::analysis::diagnosis::ProblemId;
 use crate::runner::{
-    CampaignControls, CampaignEvent, CampaignProgress, CampaignSpec, Finding, KeepTraces, PlannedTest, RunConfig,
-    RunResult, SessionOptions, Slice, TraceDir, TraceOptions, run_with,
+    CampaignControls, CampaignEvent, CampaignProgress, CampaignRunner, CampaignSpec, Finding, PlannedTest, RunConfig,
+    RunResult, SessionOptions, Slice,
 };
 use crate::sim::base::Seed;
 use crate::tester::lab::Test;
@@ -43,12 +43,11 @@ pub(crate) fn search(
     };
     let mut progress = CampaignProgress::new(&spec);
     progress.repeats_first = false;
-    let traces = TraceDir::create(TraceOptions { keep: KeepTraces::Nothing, folder: Default::default(), budget: 0 })?;
-    let controls = CampaignControls { interrupted: Arc::default(), traces: Arc::new(traces) };
+    let controls = CampaignControls::without_traces(Arc::default());
     let options = SessionOptions::default();
     let has_found = options.has_found_failure.clone();
     let mut found: Option<RunResult> = None;
-    let summary = run_with(spec, progress, controls, options, &mut |event| {
+    let summary = CampaignRunner::new(spec, progress, controls, options).run_iterations(&mut |event| {
         let CampaignEvent::RunFinished(result, _) = event else { return };
         let is_earlier = found.as_ref().is_none_or(|found| result.iteration < found.iteration);
         if is_earlier && result.run.findings().any(|finding| is_alike(finding, wanted)) {

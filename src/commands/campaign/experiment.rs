@@ -12,8 +12,7 @@ use crate::project::error::CommandError;
 use crate::project::options::SolutionArgs;
 use crate::project::solution::Solution;
 use crate::runner::{
-    CampaignControls, CampaignProgress, CampaignSpec, KeepTraces, PlannedTest, SessionOptions, TestResults, TraceDir,
-    TraceOptions, run_with,
+    CampaignControls, CampaignProgress, CampaignRunner, CampaignSpec, PlannedTest, SessionOptions, TestResults,
 };
 use crate::sim::base::OrderBy as _;
 use crate::tester::cluster::LabKind;
@@ -89,10 +88,9 @@ impl<'a> ReferenceRaftTrial<'a> {
         };
         let mut progress = CampaignProgress::new(&spec);
         progress.repeats_first = false;
-        let traces = TraceDir::create(TraceOptions { keep: KeepTraces::Nothing, ..plan.storage.traces.clone() })?;
-        let controls = CampaignControls { interrupted: campaign.interrupted.clone(), traces: Arc::new(traces) };
+        let controls = CampaignControls::without_traces(campaign.interrupted.clone());
         let options = SessionOptions { cache: plan.cache_of(&*self.solution), ..SessionOptions::default() };
-        Ok(run_with(spec, progress, controls, options, &mut |_| {})?.tests.swap_remove(0))
+        Ok(CampaignRunner::new(spec, progress, controls, options).run_iterations(&mut |_| {})?.tests.swap_remove(0))
     }
 }
 

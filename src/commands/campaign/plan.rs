@@ -268,6 +268,7 @@ impl Plan {
 
     pub(crate) fn run_options(&self) -> SessionOptions {
         SessionOptions {
+            has_budget: !self.schedule.has_fixed_runs(),
             skips_later_parts: self.schedule.budget == RunBudget::EqualWork { skips_later_parts: true },
             added: self.selection.added.clone(),
             builder: self.solution.builder(),

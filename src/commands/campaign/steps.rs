@@ -18,8 +18,8 @@ use crate::project::error::CommandError;
 use crate::project::interrupt::stop_on_signals;
 use crate::report::console;
 use crate::runner::{
-    CampaignControls, CampaignEnding, CampaignManifest, CampaignProgress, CampaignResults, MANIFEST, RunResult,
-    SessionOptions, TraceDir,
+    CampaignControls, CampaignEnding, CampaignManifest, CampaignProgress, CampaignResults, CampaignRunner, MANIFEST,
+    RunResult, SessionOptions, TraceDir,
 };
 
 /// A campaign whose solution is built, and whose folder exists.
@@ -28,6 +28,8 @@ pub(crate) struct Campaign {
     manifest: CampaignManifest,
     pub(crate) traces: Arc<TraceDir>,
     pub(crate) interrupted: Arc<AtomicBool>,
+    /// A search sets this once it has found its failure. No further run starts then.
+    pub(crate) has_found_failure: Arc<AtomicBool>,
     began: Instant,
 }
 
@@ -101,7 +103,8 @@ impl PreparedCampaign {
         if let Some(folder) = results.dir() {
             history.begin(folder);
         }
-        let campaign = Campaign { plan, manifest, traces, interrupted, began: Instant::now() };
+        let campaign =
+            Campaign { plan, manifest, traces, interrupted, has_found_failure: Arc::default(), began: Instant::now() };
         Ok((campaign, CampaignState { progress, results, history, tracker }))
     }
 }
@@ -111,13 +114,15 @@ impl Campaign {
         self.interrupted.load(Ordering::Relaxed)
     }
 
-    pub(crate) fn controls(&self) -> CampaignControls {
-        CampaignControls { interrupted: self.interrupted.clone(), traces: self.traces.clone() }
-    }
-
-    pub(crate) fn options(&self) -> SessionOptions {
-        // A limit on failures must also count those that only the slow machine shows.
-        SessionOptions { holds_runs: self.plan.schedule.max_failures.is_none(), ..self.plan.run_options() }
+    pub(crate) fn runner(&self, progress: CampaignProgress) -> CampaignRunner {
+        let controls = CampaignControls { interrupted: self.interrupted.clone(), traces: self.traces.clone() };
+        let options = SessionOptions {
+            // A limit on failures must also count those that only the slow machine shows.
+            holds_runs: self.plan.schedule.max_failures.is_none(),
+            has_found_failure: self.has_found_failure.clone(),
+            ..self.plan.run_options()
+        };
+        CampaignRunner::new(self.plan.campaign(), progress, controls, options)
     }
 
     /// Adds to the engine's summary what only the solution knows.

@@ -13,7 +13,7 @@ use crate::commands::campaign::revisit::FindingsSoFar;
 use crate::commands::campaign::steps::{Campaign, PreparedCampaign};
 use crate::project::error::CommandError;
 use crate::project::workers::cores;
-use crate::runner::{CampaignEvent, CampaignResults, HaltReason, RoundRunner, RunResult, TimeEstimate, WorkUnits};
+use crate::runner::{CampaignEvent, CampaignResults, CampaignRunner, HaltReason, RunResult, TimeEstimate, WorkUnits};
 use announcer::FixAnnouncer;
 
 pub(crate) fn run(plan: Plan) -> Result<CommandOutcome, CommandError> {
@@ -22,7 +22,6 @@ pub(crate) fn run(plan: Plan) -> Result<CommandOutcome, CommandError> {
     let (campaign, start) = prepared.open(&mut |_| {})?;
     let plan = &campaign.plan;
     let (mut recorder, progress) = CampaignRecorder::begin(plan, start);
-    let options = campaign.options();
     let mut check = CheckDriver {
         campaign: &campaign,
         answers: revisit.map(|revisit| FixAnnouncer::announce(plan, revisit, &recorder.reporter)),
@@ -32,7 +31,7 @@ pub(crate) fn run(plan: Plan) -> Result<CommandOutcome, CommandError> {
         heard: progress.summary.clone(),
         held: BTreeMap::new(),
     };
-    let mut rounds = RoundRunner::new(plan.campaign(), progress, campaign.controls(), options);
+    let mut rounds = campaign.runner(progress);
     let steps = check.run(&mut rounds);
     let played = rounds.finish(steps, &mut |event| check.on_event(event));
 
@@ -76,7 +75,7 @@ struct CheckDriver<'a> {
 
 impl CheckDriver<'_> {
     /// The student waits for the first three steps.
-    fn run(&mut self, rounds: &mut RoundRunner) -> Result<(), HaltReason> {
+    fn run(&mut self, rounds: &mut CampaignRunner) -> Result<(), HaltReason> {
         self.repeat_reported_runs(rounds)?;
         self.explain_first_failure(rounds.time_estimate());
         if self.only_goes_back() {
@@ -95,7 +94,7 @@ impl CheckDriver<'_> {
     }
 
     /// Repeats the reported run of each open error, whatever the student has edited.
-    fn repeat_reported_runs(&mut self, rounds: &mut RoundRunner) -> Result<(), HaltReason> {
+    fn repeat_reported_runs(&mut self, rounds: &mut CampaignRunner) -> Result<(), HaltReason> {
         let plan = &self.campaign.plan;
         self.expect(rounds.time_estimate());
         while let Some(request) = self.answers.as_mut().and_then(|answers| answers.revisit.reported_runs(plan)) {
@@ -124,12 +123,12 @@ impl CheckDriver<'_> {
         self.early.show_pending(&mut self.recorder.reporter);
     }
 
-    fn play_course_tests(&mut self, rounds: &mut RoundRunner) -> Result<(), HaltReason> {
+    fn play_course_tests(&mut self, rounds: &mut CampaignRunner) -> Result<(), HaltReason> {
         self.recorder.reporter.await_verdict(&self.heard);
         rounds.run_first_runs(&mut |event| self.on_event(event))
     }
 
-    fn confirm_fixes(&mut self, rounds: &mut RoundRunner) -> Result<(), HaltReason> {
+    fn confirm_fixes(&mut self, rounds: &mut CampaignRunner) -> Result<(), HaltReason> {
         self.expect(rounds.time_estimate());
         self.early.show_pending(&mut self.recorder.reporter);
         let mut spent: WorkUnits = 0;

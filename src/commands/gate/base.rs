@@ -178,13 +178,13 @@ impl Base {
     }
 
     fn spec(&self, plan: &Plan, tests: Vec<PlannedTest>) -> CampaignSpec {
-        CampaignSpec { tests, config: plan.config_of(self.in_go().unwrap_or(&plan.solution)), ..plan.campaign() }
+        CampaignSpec { tests, config: plan.config_of(self.in_go().unwrap_or(&*plan.solution)), ..plan.campaign() }
     }
 
     /// Returns the paths of the tests that are known to have the same code in both versions, apart from comments, and the same data.
     pub(super) fn unchanged_tests(&self, plan: &Plan) -> BTreeSet<String> {
         let Some(solution) = self.in_go() else { return BTreeSet::new() };
-        let [old, new] = [solution, &plan.solution].map(|side| side.code(&plan.selection.tests).programs);
+        let [old, new] = [solution, &*plan.solution].map(|side| side.code(&plan.selection.tests).programs);
         let mut unchanged = BTreeSet::new();
         for PlannedTest { test, .. } in &plan.selection.tests {
             let has_same_code = solution.has_code_for(test) && old.get(&test.path()) == new.get(&test.path());
@@ -204,7 +204,7 @@ impl Base {
     pub(super) fn only_differs_in_raft(&self, plan: &Plan) -> bool {
         let Some(solution) = self.in_go() else { return false };
         let raft = plan.solution.sources().and_then(|folder| dunce::canonicalize(folder).ok()).unwrap_or_default();
-        let [old, new] = [solution, &plan.solution].map(|side| {
+        let [old, new] = [solution, &*plan.solution].map(|side| {
             let listing = side.listing_for(&plan.selection.tests);
             let others = listing
                 .lines()

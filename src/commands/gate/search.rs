@@ -10,7 +10,7 @@ use crate::commands::campaign::plan::Plan;
 use crate::commands::campaign::recorder::CampaignRecorder;
 use crate::commands::campaign::steps::{Campaign, FinishedCampaign};
 use crate::project::error::CommandError;
-use crate::runner::{CampaignEvent, Slice, WorkUnits, extend};
+use crate::runner::{CampaignEvent, CampaignProgress, Slice, WorkUnits};
 
 /// Maximum number of further runs of one test, so that a gate for a few quick tests ends soon.
 const MOST_RUNS: u64 = 100;
@@ -81,7 +81,7 @@ impl ChangedCodeSearch {
         &mut self,
         campaign: &Campaign,
         round: &[u64],
-        mut finished: FinishedCampaign,
+        finished: FinishedCampaign,
         sides: &mut OldAndNewRuns<'_>,
         recorder: &mut CampaignRecorder,
     ) -> Result<FinishedCampaign, CommandError> {
@@ -90,8 +90,9 @@ impl ChangedCodeSearch {
         if self.spent.iter().all(|spent| spent.runs == 0) {
             reporter.begin("no regression so far; running more seeds of the tests that execute your change");
         }
-        let settings = (campaign.controls(), campaign.options());
-        let played = extend(plan.campaign(), &mut finished.summary, round, settings, &mut |event| {
+        let mut progress = CampaignProgress::new(&plan.campaign());
+        progress.summary = finished.summary.results;
+        let played = campaign.runner(progress).run_further_iterations(round, &mut |event| {
             recorder.keep(plan, &event);
             if let CampaignEvent::RunFinished(result, _) = event {
                 sides.campaign.add(result);
@@ -99,18 +100,17 @@ impl ChangedCodeSearch {
             }
         });
         reporter.bar().finish_and_clear();
-        for (spent, (runs, work)) in
-            self.spent.iter_mut().zip(round.iter().zip(played.map_err(CommandError::environment)?))
-        {
+        let (summary, work) = played.map_err(CommandError::environment)?;
+        for (spent, (runs, work)) in self.spent.iter_mut().zip(round.iter().zip(work)) {
             spent.runs += runs;
             spent.work = spent.work.saturating_add(work);
         }
         sides.update();
-        if finished.summary.is_incomplete() {
+        if summary.is_incomplete() {
             // Stuck runs have taken all workers.
             self.budget = 0;
         }
-        let mut longer = recorder.end_runs(campaign, Ok(finished.summary.results))?;
+        let mut longer = recorder.end_runs(campaign, Ok(summary))?;
         longer.summary.diagnoses = finished.summary.diagnoses;
         longer.manifest.set_iterations(&longer.summary);
         Ok(longer)

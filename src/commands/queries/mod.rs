@@ -43,10 +43,12 @@ const SMALLEST: (usize, usize) = (60, 16);
 /// Rows for the digest and the prompt.
 const RESERVED: usize = 2;
 
-/// If this is the copy of a crate with probes, performs what its original has ordered. A user's query takes the usual way.
-pub(super) fn serve_original(single: &SingleRun) -> Option<Result<Exit, CommandError>> {
-    Some(match &order()?.task {
-        ProbedTask::Answer => return None,
+/// If this is the copy of a crate with probes, performs what its original has ordered. Returns false for a
+/// user's query, which takes the usual way.
+pub(super) fn serve_original(single: &SingleRun) -> bool {
+    let Some(order) = order() else { return false };
+    match &order.task {
+        ProbedTask::Answer => return false,
         ProbedTask::Execute { seeds, lines } => reply(&executions(single, seeds, lines)),
         ProbedTask::Draw(failure) => {
             reply(&code::near_failure(single, &failure.0, &failure.1).map_err(|failed| failed.message))
@@ -62,7 +64,8 @@ pub(super) fn serve_original(single: &SingleRun) -> Option<Result<Exit, CommandE
                 &|| false,
             ))
         }
-    })
+    }
+    true
 }
 
 fn executions(single: &SingleRun, seeds: &[u64], lines: &[(String, u32)]) -> Vec<ExecutedLines> {

@@ -40,8 +40,8 @@ pub(crate) fn run(
     outputs::check(args.out.as_deref())?;
     take_order()?;
     let single = SingleRun::find(args.test.as_deref(), &mut args.run, own, 1)?;
-    if let Some(ended) = serve_original(&single) {
-        return ended;
+    if serve_original(&single) {
+        return Ok(Exit::Passed);
     }
     if args.question.is_asked() {
         return answer(args, arguments, &single);

@@ -13,7 +13,7 @@ use crate::commands::campaign::plan::Plan;
 use crate::commands::campaign::steps::{Campaign, FinishedCampaign, PreparedCampaign};
 use crate::project::error::CommandError;
 use crate::report::{terminal_width, wrap};
-use crate::runner::{CampaignEvent, CampaignProgress, RunResult, run_with};
+use crate::runner::{CampaignEvent, CampaignProgress, RunResult};
 
 pub(crate) fn run(plan: Plan) -> Result<CommandOutcome, CommandError> {
     let (campaign, start) = PreparedCampaign::new(plan)?.open(&mut |_| {})?;
@@ -31,12 +31,10 @@ pub(super) fn run_iterations(
     on_run: &mut dyn FnMut(&RunResult),
 ) -> Result<(FinishedCampaign, Diagnoses), CommandError> {
     let plan = &campaign.plan;
-    let options = campaign.options();
-    let has_found_new = options.has_found_failure.clone();
     let mut early = EarlyReport::new(campaign);
     let mut forecast = TraceSizeForecast::of(plan);
     let shows_time_left = forecast.is_some() && recorder.reporter.has_bar();
-    let played = run_with(plan.campaign(), progress, campaign.controls(), options, &mut |event| {
+    let played = campaign.runner(progress).run_iterations(&mut |event| {
         recorder.record(plan, &event);
         let CampaignEvent::RunFinished(result, summary) = event else { return };
         on_run(result);
@@ -51,7 +49,7 @@ pub(super) fn run_iterations(
             && plan.schedule.until_new
             && until_new::has_found(&recorder.tracker, plan, summary, &early.lines.found)
         {
-            has_found_new.store(true, Ordering::Relaxed);
+            campaign.has_found_failure.store(true, Ordering::Relaxed);
         }
         early.show_first_failure(&recorder.reporter, result, summary);
     });

@@ -1,13 +1,13 @@
 //! What happens after a save: build, go back to the open problems, check, and search.
 #![expect(clippy::disallowed_types, reason = "the screen is updated in real time, which no run sees")]
 
-use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use super::process::RoundSettings;
+use serde::{Deserialize, Serialize};
+
 use crate::analysis::diagnosis::{DiagnosedResults, Diagnoses};
 use crate::analysis::history::{HistoryEntry, ProblemChange, ProblemTracker};
 use crate::analysis::shrink::{ShrinkResult, ShrinkSettings, shrink, story};
@@ -17,14 +17,15 @@ use crate::commands::campaign::history::HistoryStore;
 use crate::commands::campaign::locate::locate;
 use crate::commands::campaign::plan::{GoingBack, Plan, RunBudget, SEED};
 use crate::commands::campaign::revisit::{FindingsSoFar, ProblemRerunPlan};
+use crate::project::child::send_to_parent;
 use crate::project::error::{CommandError, Exit};
 use crate::project::options::LabArgs;
 use crate::project::output;
 use crate::report::watch::{WatchActivity, WatchStatus};
 use crate::report::{ProblemPage, ReplayCommand, ShrinkOrigin, full_name, scenario_file};
 use crate::runner::{
-    CampaignControls, CampaignEvent, CampaignProgress, CampaignResults, CampaignSpec, HaltReason, PlannedTest,
-    RoundRunner, RunRequest, RunResult, TraceDir, WorkUnits, run_with, write_whole,
+    CampaignControls, CampaignEvent, CampaignProgress, CampaignResults, CampaignRunner, CampaignSpec, HaltReason,
+    PlannedTest, RunRequest, RunResult, WorkUnits, write_whole,
 };
 use crate::sim::base::Seed;
 use crate::tester::lab::Test;
@@ -40,6 +41,18 @@ const SHRUNK_RUNS: u64 = 20;
 /// Time between two updates of a count.
 const INTERVAL: Duration = Duration::from_millis(200);
 
+/// What the process of a round needs besides the arguments of the command.
+#[derive(Serialize, Deserialize)]
+pub(super) struct RoundSettings {
+    /// The number of saves so far.
+    pub(super) number: u64,
+    /// Where shrunk tests stay between rounds.
+    pub(super) folder: PathBuf,
+    pub(super) is_coloured: bool,
+    /// The number of the terminal's columns.
+    pub(super) width: usize,
+}
+
 struct WatchRound {
     /// Its tests and its seed change with each campaign.
     plan: Plan,
@@ -51,22 +64,20 @@ struct WatchRound {
     tracker: ProblemTracker,
     task: RoundSettings,
     status: WatchStatus,
-    /// Where the status goes.
-    parent: Box<dyn io::Write>,
     /// Number of seeds that this round has drawn.
     seeds: u64,
 }
 
-pub(crate) fn run_round(mut plan: Plan, task: RoundSettings) -> Result<Exit, CommandError> {
-    let parent = output::reserved_stdout();
+pub(super) fn run_round(mut plan: Plan, task: RoundSettings) -> Result<Exit, CommandError> {
+    // From here on, the prints of the solution go to stderr.
+    output::reserved_stdout();
     // The screen only keeps the first lines of stderr.
     plan.solution.warn_of_untraced_prints();
     let history = HistoryStore::open(&plan, &plan.manifest(), true);
     history.adapt(&mut plan);
     let tracker = history.tracker(&plan);
     let (tests, budget) = (plan.selection.tests.clone(), plan.schedule.budget);
-    WatchRound { plan, tests, budget, history, tracker, task, status: WatchStatus::default(), parent, seeds: 0 }
-        .run()?;
+    WatchRound { plan, tests, budget, history, tracker, task, status: WatchStatus::default(), seeds: 0 }.run()?;
     Ok(Exit::Passed)
 }
 
@@ -288,15 +299,13 @@ impl WatchRound {
         let mut progress = CampaignProgress::new(&campaign);
         progress.summary.mode = self.plan.schedule.mode;
         let ended = Arc::<AtomicBool>::default();
-        let traces = Arc::new(TraceDir::create(self.plan.storage.traces.clone()).map_err(CommandError::environment)?);
-        let controls = CampaignControls { interrupted: ended.clone(), traces };
-        let options = self.plan.run_options();
+        let controls = CampaignControls::without_traces(ended.clone());
+        let mut rounds = CampaignRunner::new(campaign, progress, controls, self.plan.run_options());
         let has_fixed_runs = self.plan.schedule.has_fixed_runs();
         let mut watched = RoundCampaign { round: self, known: Diagnoses::default(), goes_on, ended };
         let played = if has_fixed_runs {
-            run_with(campaign, progress, controls, options, &mut |event| watched.on_event(event))
+            rounds.run_iterations(&mut |event| watched.on_event(event))
         } else {
-            let mut rounds = RoundRunner::new(campaign, progress, controls, options);
             let steps = match revisit {
                 Some(revisit) => watched.go_back(revisit, &mut rounds),
                 None => watched.check(&mut rounds),
@@ -313,9 +322,7 @@ impl WatchRound {
 
     fn tell(&mut self, activity: WatchActivity) {
         self.status.activity = activity;
-        let line = serde_json::to_string(&(&self.status, self.plan.solution.used_files())).unwrap_or_default() + "\n";
-        // Without its parent, this process is about to end.
-        let _ = self.parent.write_all(line.as_bytes());
+        send_to_parent(&(&self.status, self.plan.solution.used_files()));
     }
 }
 
@@ -343,7 +350,7 @@ impl RoundCampaign<'_> {
         self.ended.fetch_or(is_over, Ordering::Relaxed);
     }
 
-    fn check(&mut self, rounds: &mut RoundRunner) -> Result<(), HaltReason> {
+    fn check(&mut self, rounds: &mut CampaignRunner) -> Result<(), HaltReason> {
         let listener = &mut |event: CampaignEvent<'_>| self.on_event(event);
         rounds.run_first_runs(listener)?;
         rounds.run_held_runs(listener)?;
@@ -351,7 +358,7 @@ impl RoundCampaign<'_> {
     }
 
     /// Repeats the reported runs, and then confirms the fixes.
-    fn go_back(&mut self, mut revisit: ProblemRerunPlan, rounds: &mut RoundRunner) -> Result<(), HaltReason> {
+    fn go_back(&mut self, mut revisit: ProblemRerunPlan, rounds: &mut CampaignRunner) -> Result<(), HaltReason> {
         while let Some(request) = revisit.reported_runs(&self.round.plan) {
             self.run(request, &revisit, rounds)?;
         }
@@ -377,7 +384,7 @@ impl RoundCampaign<'_> {
         &mut self,
         request: RunRequest,
         revisit: &ProblemRerunPlan,
-        rounds: &mut RoundRunner,
+        rounds: &mut CampaignRunner,
     ) -> Result<WorkUnits, HaltReason> {
         let round = &mut *self.round;
         let place = revisit.current().expect("runs are only requested for a problem");

@@ -4,6 +4,7 @@
 
 use std::ffi::OsString;
 use std::path::Path;
+use std::process::Command;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, SystemTime};
 
@@ -11,21 +12,25 @@ use crossbeam::channel::select;
 
 use super::args::WatchArgs;
 use crate::commands::campaign::args::{CampaignArgs, KeptTraces, TestArgs};
-use crate::commands::watch::process::{RoundMessage, RoundProcess, RoundSettings};
-use crate::commands::watch::round;
+use crate::commands::watch::round::{self, RoundSettings};
 use crate::commands::watch::saves::SaveEvents;
 use crate::lang::go::GoSolution;
-use crate::lang::source::RustPackage;
+use crate::lang::source::{RustPackage, UsedFiles};
 use crate::project::cargo::build::BuildMessages;
 use crate::project::cargo::find::crate_here;
 use crate::project::cargo::forward;
 use crate::project::cargo::metadata::Crate;
+use crate::project::child::{ChildLine, ChildOutput, ChildProcess, request_of_parent};
+use crate::project::dirs::cache::CACHE;
 use crate::project::error::{CommandError, Exit};
 use crate::project::find_go::solution;
 use crate::project::interrupt::stop_on_ctrl_c;
 use crate::project::options::{MessageFormat, split_lists};
 use crate::project::solution::{BuiltIn, find_solution};
+use crate::report::terminal_width;
 use crate::report::watch::{WatchActivity, WatchScreen, WatchStatus};
+
+const VARIABLE: &str = "RAFTLAB_WATCH_ROUND";
 
 /// Time without file events after which a save is complete. Editors and formatters write several times.
 const QUIET: Duration = Duration::from_millis(50);
@@ -47,7 +52,7 @@ pub(crate) fn run(args: WatchArgs, arguments: &[OsString], own: BuiltIn<'_>) -> 
     } else {
         RustPackage::of_this_program().map(|package| package.folder)
     };
-    if let Some(task) = RoundSettings::of_this_process() {
+    if let Some(task) = request_of_parent::<RoundSettings>(VARIABLE)? {
         colored::control::set_override(task.is_coloured);
         if let Some(folder) = of_crate.filter(|_| !forward::is_forwarded()) {
             return Err(forward::build(&folder, BuildMessages::Errors)?.take_over(arguments, MessageFormat::Json));
@@ -108,27 +113,36 @@ fn repeat_rounds(
     let (interrupted, mut screen) = (stop_on_ctrl_c()?, WatchScreen::new(title.trim_end()));
     let cannot = |error| CommandError::environment(format!("cannot start a build in the temporary directory: {error}"));
     let folder = tempfile::Builder::new().prefix("raftlab-watch-").tempdir().map_err(cannot)?;
-    let mut task = RoundSettings::first(folder.path());
+    let is_coloured = colored::control::SHOULD_COLORIZE.should_colorize();
+    let mut task = RoundSettings { number: 0, folder: folder.path().to_owned(), is_coloured, width: terminal_width() };
     while !interrupted.load(Ordering::Relaxed) {
         let (began, mut status, mut notes) = (SystemTime::now(), WatchStatus::default(), vec![]);
-        let mut process = RoundProcess::start(program, &task).map_err(cannot)?;
+        // A round that is killed cannot remove the files of its compilers.
+        let files = tempfile::tempdir_in(&task.folder).map_err(cannot)?;
+        let mut command = Command::new(program);
+        command.args(std::env::args_os().skip(1)).env(CACHE, files.path()).env("GOTMPDIR", files.path());
+        let mut process: ChildProcess<(WatchStatus, UsedFiles)> =
+            ChildProcess::start(&mut command, VARIABLE, &task, ChildOutput::MessagesAndNotes).map_err(cannot)?;
         screen.begin();
         screen.show(&status, &notes);
         while !interrupted.load(Ordering::Relaxed) {
             select! {
                 recv(saves.events) -> _ => break,
-                recv(process.messages) -> message => {
-                    match message {
-                        Ok(RoundMessage::News(news)) => {
-                            saves.add_data(&news.1);
-                            status = news.0;
+                recv(process.lines) -> line => {
+                    match line {
+                        Ok(ChildLine::Message((news, used_files))) => {
+                            saves.add_data(&used_files);
+                            status = news;
                         }
-                        Ok(RoundMessage::Note(note)) if notes.len() < NOTES => notes.push(note),
-                        Ok(RoundMessage::Note(_)) => continue,
+                        Ok(ChildLine::Note(note)) if notes.len() < NOTES => notes.push(note),
+                        Ok(ChildLine::Note(_)) => continue,
                         Err(_) => {
-                            if let Some(note) = process.ended() {
-                                notes.extend(note);
+                            if let Ok(ending) = process.wait() && !ending.success() {
                                 status.activity = WatchActivity::Broken;
+                                // With an exit code, the process has said itself what is wrong.
+                                if ending.code().is_none() {
+                                    notes.push(format!("error: the tests have been stopped ({ending})"));
+                                }
                             }
                         }
                     }
@@ -141,7 +155,7 @@ fn repeat_rounds(
         after_round(began);
         while saves.events.recv_timeout(QUIET).is_ok() && !interrupted.load(Ordering::Relaxed) {}
         task.number += 1;
-        task.width = crate::report::terminal_width();
+        task.width = terminal_width();
     }
     Ok(Exit::Interrupted)
 }

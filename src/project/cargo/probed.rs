@@ -32,7 +32,7 @@ pub(crate) struct ProbedProgram {
 }
 
 /// Waits for a command in a process group of its own, so that Ctrl-C does not look like its failure.
-pub(crate) fn run_until(command: &mut Command, gives_up: &dyn Fn() -> bool) -> io::Result<std::process::ExitStatus> {
+fn run_until(command: &mut Command, gives_up: &dyn Fn() -> bool) -> io::Result<std::process::ExitStatus> {
     #[cfg(unix)]
     std::os::unix::process::CommandExt::process_group(command, 0);
     match wait(command.stdin(Stdio::null()).spawn()?, |_| gives_up().then_some(()))? {

@@ -2,8 +2,8 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `start` | plays a campaign |
-//! | `rounds` | plays the runs that a check or a gate asks for, step by step |
+//! | `rounds` | `CampaignRunner`, which starts all runs of campaigns. A check or a gate asks for them step by step. |
+//! | `iterations` | its methods for a fixed number of iterations |
 //! | `session`, `one_run` | play their runs in this process |
 //! | `listener` | what they tell their caller |
 //! | `cache` | keeps the results of runs |
@@ -21,13 +21,13 @@ pub(super) mod budget;
 pub(super) mod cache;
 pub(super) mod child;
 pub(super) mod engine;
+mod iterations;
 pub(super) mod listener;
 mod one_run;
 pub(super) mod rounds;
 pub(super) mod schedule;
 pub(super) mod search;
 pub(super) mod session;
-pub(super) mod start;
 pub(super) mod stop;
 pub(super) mod stopwatch;
 pub(super) mod watchdog;

@@ -40,7 +40,7 @@ impl CampaignSession {
         }
         if !self.build(next, worker) {
             // A check still gives the other labs their verdicts.
-            if !self.has_budget {
+            if !self.options.has_budget {
                 self.stop.end_with_failure();
             }
             return worker.finish();

@@ -42,30 +42,29 @@ pub(crate) enum HaltReason {
     NoThreads(io::Error),
 }
 
-pub(crate) struct RoundRunner {
-    session: Arc<CampaignSession>,
+pub(crate) struct CampaignRunner {
+    pub(super) session: Arc<CampaignSession>,
+    pub(super) progress: CampaignProgress,
     budget: WorkBudget,
-    summary: CampaignResults,
     early: EarlyRuns,
     /// The runs of other campaigns that the caller has asked for, each with the index of its test.
     repeated: Vec<(usize, Seed)>,
     pace: TimeEstimator,
 }
 
-impl RoundRunner {
+impl CampaignRunner {
     pub(crate) fn new(
         campaign: CampaignSpec,
         progress: CampaignProgress,
         controls: CampaignControls,
         options: SessionOptions,
-    ) -> RoundRunner {
+    ) -> CampaignRunner {
         let budget = WorkBudget::new(&campaign.tests, options.skips_later_parts, &options.added);
-        let session = CampaignSession::new(campaign, &progress, controls, options, true);
-        let summary = progress.summary;
-        RoundRunner {
+        let session = CampaignSession::new(campaign, &progress, controls, options);
+        CampaignRunner {
             session,
+            progress,
             budget,
-            summary,
             early: EarlyRuns::new(),
             repeated: Vec::new(),
             pace: TimeEstimator::default(),
@@ -74,7 +73,7 @@ impl RoundRunner {
 
     /// Returns the runs so far, without those that wait for the slow machine.
     pub(crate) fn summary(&self) -> &CampaignResults {
-        &self.summary
+        &self.progress.summary
     }
 
     /// Estimates the time for the remaining rounds of the budget.
@@ -109,7 +108,7 @@ impl RoundRunner {
             }
         };
         let performed =
-            self.session.perform(schedule, RunConditions::default(), &mut self.summary, listener, &mut count);
+            self.session.perform(schedule, RunConditions::default(), &mut self.progress.summary, listener, &mut count);
         performed.map_err(HaltReason::NoThreads)?;
         self.session.repeated_seed.store(None);
         if let Some((test, seed)) = foreign_run
@@ -117,7 +116,7 @@ impl RoundRunner {
         {
             self.repeated.push((test, seed));
         }
-        if self.session.stop.reason().is_some() && !self.summary.has_all() {
+        if self.session.stop.reason().is_some() && !self.progress.summary.has_all() {
             Err(HaltReason::Stopped)
         } else {
             Ok(spent)
@@ -136,10 +135,15 @@ impl RoundRunner {
         let (schedule, session) = (self.schedule(&self.session.held_runs()), &self.session);
         // The budget has counted these runs already.
         let (budget, pace) = (&self.budget, &self.pace);
-        let performed =
-            session.perform(schedule, RunConditions::default(), &mut self.summary, listener, &mut |_, _, listener| {
+        let performed = session.perform(
+            schedule,
+            RunConditions::default(),
+            &mut self.progress.summary,
+            listener,
+            &mut |_, _, listener| {
                 listener(CampaignEvent::Expects(pace.time_estimate(session, budget)));
-            });
+            },
+        );
         performed.map_err(HaltReason::NoThreads)?;
         if self.session.held_runs().is_empty() { Ok(()) } else { Err(HaltReason::Stopped) }
     }
@@ -158,16 +162,16 @@ impl RoundRunner {
         if let Err(HaltReason::NoThreads(error)) = steps {
             return Err(error);
         }
-        self.session.release_held(&mut self.summary, listener);
-        self.summary.skipped = self.budget.skipped();
+        self.session.release_held(&mut self.progress.summary, listener);
+        self.progress.summary.skipped = self.budget.skipped();
         if steps.is_ok() {
             self.announce(&BTreeSet::new(), listener);
-            self.summary.ending =
-                Some(if self.summary.has_all() { CampaignEnding::Complete } else { CampaignEnding::Failures });
+            self.progress.summary.ending =
+                Some(if self.progress.summary.has_all() { CampaignEnding::Complete } else { CampaignEnding::Failures });
         } else {
-            self.summary.ending = Some(self.session.stop.reason().unwrap_or(CampaignEnding::Stuck));
+            self.progress.summary.ending = Some(self.session.stop.reason().unwrap_or(CampaignEnding::Stuck));
         }
-        Ok(self.summary)
+        Ok(self.progress.summary)
     }
 
     fn play_rounds(&mut self, is_for_verdict: bool, listener: &mut CampaignListener<'_>) -> Result<(), HaltReason> {
@@ -184,7 +188,7 @@ impl RoundRunner {
                     }
                 }
             }
-            if self.summary.run_count() + (self.session.held_runs().len() as u64) < self.due() {
+            if self.progress.summary.run_count() + (self.session.held_runs().len() as u64) < self.due() {
                 return Err(HaltReason::Stopped);
             }
         }
@@ -209,7 +213,7 @@ impl RoundRunner {
         let (schedule, session) = (self.schedule(&runs), &self.session);
         let (budget, pace) = (&mut self.budget, &mut self.pace);
         let conditions = RunConditions { allowances, is_for_verdict };
-        session.perform(schedule, conditions, &mut self.summary, listener, &mut |next, played, listener| {
+        session.perform(schedule, conditions, &mut self.progress.summary, listener, &mut |next, played, listener| {
             let FinishedAttempt::Finished { result, work, is_cached } = played else {
                 return budget.put_off(next.list, next.item);
             };
@@ -231,13 +235,13 @@ impl RoundRunner {
 
     /// Tells the listener how many runs are planned. `coming` are further runs that the caller has asked for.
     fn announce(&mut self, coming: &BTreeSet<(usize, u64)>, listener: &mut CampaignListener<'_>) {
-        for (place, test) in self.summary.tests.iter_mut().enumerate() {
+        for (place, test) in self.progress.summary.tests.iter_mut().enumerate() {
             let early = self.early.keys().chain(coming).filter(|(own, _)| *own == place).count() as u64;
             let repeated = self.repeated.iter().filter(|(own, _)| *own == place).count() as u64;
             // A test that waits for a later round is still planned.
             test.planned = Some((self.budget.planned(place) + early + repeated).max(1));
         }
-        listener(CampaignEvent::Planned(&self.summary));
+        listener(CampaignEvent::Planned(&self.progress.summary));
     }
 
     /// Expensive tests come last. The others have the order of their parts, and there the cheapest comes first. Within the lab of a

@@ -23,7 +23,7 @@ use crate::runner::ending::CampaignEnding;
 use crate::runner::results::campaign_results::{CampaignResults, UnfinishedRun};
 use crate::runner::run::run_result::Run;
 use crate::runner::run::suspects::NondeterminismSuspects;
-use crate::runner::run::traces::TraceDir;
+use crate::runner::run::traces::{KeepTraces, TraceDir, TraceOptions};
 use crate::runner::storage::progress::CampaignProgress;
 use crate::sim::base::Seed;
 use crate::tester::lab::Test;
@@ -45,6 +45,8 @@ pub(crate) trait OnDemandBuilder: Send + Sync {
 /// How a campaign is played.
 #[derive(Clone, Default)]
 pub(crate) struct SessionOptions {
+    /// Whether each test gets an equal share of work. Its iterations are then an upper limit.
+    pub(crate) has_budget: bool,
     /// Whether a check leaves out the tests that build on one that always fails.
     pub(crate) skips_later_parts: bool,
     /// The paths of the tests that bring no share of their own, because the user has not named them.
@@ -65,6 +67,14 @@ pub(crate) struct CampaignControls {
     pub interrupted: Arc<AtomicBool>,
     /// The folder for traces.
     pub traces: Arc<TraceDir>,
+}
+
+impl CampaignControls {
+    pub(crate) fn without_traces(interrupted: Arc<AtomicBool>) -> CampaignControls {
+        let options = TraceOptions { keep: KeepTraces::Nothing, folder: Default::default(), budget: 0 };
+        let traces = TraceDir::create(options).expect("without traces, it touches no file");
+        CampaignControls { interrupted, traces: Arc::new(traces) }
+    }
 }
 
 /// How the runs of one schedule are played.
@@ -105,8 +115,6 @@ pub(super) enum FinishedAttempt<'a> {
 pub(super) struct CampaignSession {
     pub(super) campaign: CampaignSpec,
     pub(super) options: SessionOptions,
-    /// Whether each test gets an equal share of work. Its iterations are then an upper limit.
-    pub(super) has_budget: bool,
     pub(super) stop: StopCondition,
     pub(super) traces: Arc<TraceDir>,
     pub(super) suspects: NondeterminismSuspects,
@@ -126,7 +134,6 @@ impl CampaignSession {
         progress: &CampaignProgress,
         controls: CampaignControls,
         options: SessionOptions,
-        has_budget: bool,
     ) -> Arc<CampaignSession> {
         install_logger();
         let deadline = campaign.time_budget.and_then(|budget| Instant::now().checked_add(budget));
@@ -135,7 +142,6 @@ impl CampaignSession {
             stop: stop.after_failures(campaign.max_failures, progress.summary.failed(), &options.has_found_failure),
             campaign,
             options,
-            has_budget,
             traces: controls.traces,
             suspects: NondeterminismSuspects::default(),
             repeats_first: progress.repeats_first,
@@ -201,7 +207,7 @@ impl CampaignSession {
             if self.stop.reason() == Some(CampaignEnding::Interrupted) {
                 unfinished.get_or_insert_with(|| workers.cancel());
             }
-            if self.has_budget {
+            if self.options.has_budget {
                 listener(CampaignEvent::Working(&workers.activities()));
             }
             let (next, result, work, is_cached) = match event {

@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use crate::commands::campaign::plan::Plan;
 use crate::project::error::CommandError;
 use crate::runner::{
-    Cache, CampaignControls, CampaignListener, CampaignProgress, CampaignSpec, KeepTraces, RoundRunner, RunRequest,
-    SessionOptions, TraceDir, TraceOptions, WorkUnits, run_with,
+    Cache, CampaignControls, CampaignListener, CampaignProgress, CampaignRunner, CampaignSpec, RunRequest,
+    SessionOptions, WorkUnits,
 };
 
 /// How the runs have ended.
@@ -37,20 +37,16 @@ pub(crate) fn run_here(
 ) -> Result<RunsEnding, CommandError> {
     let mut progress = CampaignProgress::new(&spec);
     progress.repeats_first = !plan.schedule.verdict_only;
-    let traces = TraceDir::create(TraceOptions { keep: KeepTraces::Nothing, ..plan.storage.traces.clone() });
-    let controls = CampaignControls {
-        interrupted: interrupted.clone(),
-        traces: Arc::new(traces.map_err(CommandError::environment)?),
-    };
     // All labs are built. A builder would compile faster code for the planned runs, even if the cache has them.
     let options = SessionOptions { cache, ..SessionOptions::default() };
+    let mut runner =
+        CampaignRunner::new(spec, progress, CampaignControls::without_traces(interrupted.clone()), options);
     let mut work = 0;
     let played = match iterations {
-        None => run_with(spec, progress, controls, options, listener),
+        None => runner.run_iterations(listener),
         Some(iterations) => {
-            let mut rounds = RoundRunner::new(spec, progress, controls, options);
-            let step = rounds.run(RunRequest::Play(iterations.map(|iteration| (0, iteration)).collect()), listener);
-            rounds.finish(step.map(|spent| work = spent), listener)
+            let step = runner.run(RunRequest::Play(iterations.map(|iteration| (0, iteration)).collect()), listener);
+            runner.finish(step.map(|spent| work = spent), listener)
         }
     };
     played.map_err(CommandError::environment)?;

@@ -13,4 +13,4 @@ mod remote;
 pub(super) use inputs::CrateInputs;
 pub(super) use local::{RunBatch, RunsEnding, run_here as play_here};
 pub(super) use remote::OldCrate;
-pub(crate) use remote::{is_old_program, serve};
+pub(crate) use remote::{request_of_gate, serve};

@@ -1,24 +1,13 @@
 //! Builds the program of a base in Rust, and lets it play runs for the gate.
 //!
-//! The gate starts it as `raftlab test`, with a variable that makes it [`serve`]. Both then exchange lines of JSON:
-//!
-//! 1. The program names the tests that it can run.
-//! 2. The gate sends a [`BaseRequest`].
-//! 3. The program reports each run.
-//!
-//! Both programs contain the same raftlab, so these messages can change in any release.
+//! The gate starts it as `raftlab test`, with a [`BaseRequest`] that makes it [`serve`].
 
 use std::ffi::OsString;
-use std::io::{self, BufRead as _, BufReader, Read, Write};
 use std::ops::RangeInclusive;
 use std::path::Path;
-use std::process::{Child, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
-use std::time::Duration;
 
-use crossbeam::channel::{self, Receiver, RecvTimeoutError};
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::inputs::CrateInputs;
@@ -29,22 +18,26 @@ use crate::project::cargo::files::CrateFiles;
 use crate::project::cargo::program::CrateProgram;
 use crate::project::cargo::revision;
 use crate::project::cargo::revision::BuiltRevision;
+use crate::project::child::{ChildOutput, ChildProcess, request_of_parent, send_to_parent};
 use crate::project::dirs::revision::Checkout;
 use crate::project::error::{CommandError, Exit};
 use crate::project::output;
 use crate::runner::{
     CampaignEvent, CampaignListener, CampaignMode, CampaignProgress, CampaignSpec, PlannedTest, RunRecord, WorkUnits,
-    end_group,
 };
 
 const VARIABLE: &str = "RAFTLAB_OLD_PROGRAM";
 
-/// Time between two looks for Ctrl-C.
-const INTERVAL: Duration = Duration::from_millis(200);
+#[derive(Serialize, Deserialize)]
+pub(crate) enum BaseRequest {
+    /// Name the tests of the command line that this program can run.
+    Tests,
+    Runs(BaseRuns),
+}
 
 /// What a command line cannot say.
 #[derive(Serialize, Deserialize)]
-struct BaseRequest {
+pub(crate) struct BaseRuns {
     /// The path of each test, and its number of runs.
     tests: Vec<(String, Option<u64>)>,
     mode: CampaignMode,
@@ -63,41 +56,28 @@ enum BaseMessage {
     Done(WorkUnits),
 }
 
-/// The old program at work. Dropping it kills the process.
-struct BaseProcess {
-    child: Child,
-    lines: Receiver<Vec<u8>>,
-}
-
-impl BaseProcess {
-    fn start(program: &CrateProgram, checkout: &Checkout, plan: &Plan) -> Result<BaseProcess, CommandError> {
-        let Plan { selection, schedule, .. } = plan;
-        let mut command = program.command();
-        command.env(VARIABLE, "1").args(["test", "--traces=none"]).args(with_absolute_labs(&selection.options));
-        // A program that reads a data file must get the file of its own version.
-        let here = dunce::canonicalize(".").ok().and_then(|here| checkout.counterpart(&here));
-        if let Some(here) = here {
-            command.current_dir(if here.is_dir() { &here } else { &checkout.folder });
-        }
-        command.args(selection.tests.iter().map(|planned| planned.test.path()));
-        command.arg(format!("--seed={}", schedule.seed));
-        command.arg(format!("--jobs={}", schedule.jobs));
-        command.arg(format!("--partition={}", schedule.slice));
-        command.arg(format!("--stuck-after={}", humantime::format_duration(schedule.step_timeout)));
-        command.args(schedule.check_determinism.then_some("--check-determinism"));
-        // Otherwise, Ctrl-C would look like a crash.
-        #[cfg(unix)]
-        std::os::unix::process::CommandExt::process_group(&mut command, 0);
-        let started = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
-        let mut child =
-            started.map_err(|error| CommandError::environment(format!("cannot start the old program: {error}")))?;
-        let lines = read_lines(Box::new(child.stdout.take().expect("stdout is a pipe")), || {});
-        Ok(BaseProcess { child, lines })
+fn start(
+    program: &CrateProgram,
+    checkout: &Checkout,
+    plan: &Plan,
+    request: &BaseRequest,
+) -> Result<ChildProcess<BaseMessage>, CommandError> {
+    let Plan { selection, schedule, .. } = plan;
+    let mut command = program.command();
+    command.args(["test", "--traces=none"]).args(with_absolute_labs(&selection.options));
+    // A program that reads a data file must get the file of its own version.
+    let here = dunce::canonicalize(".").ok().and_then(|here| checkout.counterpart(&here));
+    if let Some(here) = here {
+        command.current_dir(if here.is_dir() { &here } else { &checkout.folder });
     }
-
-    fn stdin(&mut self) -> &mut dyn Write {
-        self.child.stdin.as_mut().expect("stdin is a pipe")
-    }
+    command.args(selection.tests.iter().map(|planned| planned.test.path()));
+    command.arg(format!("--seed={}", schedule.seed));
+    command.arg(format!("--jobs={}", schedule.jobs));
+    command.arg(format!("--partition={}", schedule.slice));
+    command.arg(format!("--stuck-after={}", humantime::format_duration(schedule.step_timeout)));
+    command.args(schedule.check_determinism.then_some("--check-determinism"));
+    let started = ChildProcess::start(&mut command, VARIABLE, request, ChildOutput::Messages);
+    started.map_err(|error| CommandError::environment(format!("cannot start the old program: {error}")))
 }
 
 /// The program runs in another folder, where a relative path would lead to other tests.
@@ -111,13 +91,6 @@ fn with_absolute_labs(options: &[String]) -> Vec<OsString> {
         }
     }
     words
-}
-
-impl Drop for BaseProcess {
-    fn drop(&mut self) {
-        end_group(&mut self.child);
-        let _ = self.child.wait();
-    }
 }
 
 /// A base in Rust. It is compiled when it is first needed.
@@ -138,9 +111,10 @@ impl OldCrate {
         let built = self.built.get_or_init(|| {
             plan.output.say(&format!("building {name}"));
             let built = revision::build(&self.files, checkout)?;
-            let process = BaseProcess::start(&built.program, checkout, plan)?;
+            let process = start(&built.program, checkout, plan, &BaseRequest::Tests)?;
             // A program that can run none of the tests refuses its command line.
-            let tests = if let Some(BaseMessage::Tests(paths)) = receive(&process.lines) { paths } else { Vec::new() };
+            let tests =
+                if let Some(BaseMessage::Tests(paths)) = process.receive(&mut || false) { paths } else { Vec::new() };
             Ok((built, tests))
         });
         Ok(&built.as_ref().map_err(CommandError::clone)?.1)
@@ -156,32 +130,30 @@ impl OldCrate {
         listener: &mut CampaignListener<'_>,
     ) -> Result<RunsEnding, CommandError> {
         let Some(Ok((built, _))) = self.built.get() else { unreachable!("the gate has asked for its tests") };
-        let mut process = BaseProcess::start(&built.program, checkout, plan)?;
-        let request = BaseRequest {
+        let runs = BaseRuns {
             tests: spec.tests.iter().map(|planned| (planned.test.path(), planned.iterations)).collect(),
             mode: plan.schedule.mode,
             iterations: iterations.clone(),
             inputs: self.inputs.clone(),
             caching: plan.storage.caching,
         };
-        send(process.stdin(), &request);
+        let process = start(&built.program, checkout, plan, &BaseRequest::Runs(runs))?;
         Ok(receive_runs(&process, spec, interrupted, listener))
     }
 }
 
 fn receive_runs(
-    process: &BaseProcess,
+    process: &ChildProcess<BaseMessage>,
     spec: &CampaignSpec,
     interrupted: &AtomicBool,
     listener: &mut CampaignListener<'_>,
 ) -> RunsEnding {
     let mut summary = CampaignProgress::new(spec).summary;
-    while !interrupted.load(Ordering::Relaxed) {
-        let message = match process.lines.recv_timeout(INTERVAL) {
-            Ok(line) => serde_json::from_slice(&line).ok(),
-            Err(RecvTimeoutError::Timeout) => None,
-            Err(RecvTimeoutError::Disconnected) => return RunsEnding::Crashed,
-        };
+    loop {
+        let message = process.receive(&mut || {
+            listener(CampaignEvent::Tick);
+            interrupted.load(Ordering::Relaxed)
+        });
         match message {
             Some(BaseMessage::Run(test, record)) => {
                 let result = record.result(spec.tests[test].test.info.clone(), Path::new(""), spec.config.wording());
@@ -190,26 +162,25 @@ fn receive_runs(
                 listener(CampaignEvent::RunFinished(&result, &summary));
             }
             Some(BaseMessage::Done(work)) => return RunsEnding::Complete(work),
-            Some(BaseMessage::Tests(_)) | None => listener(CampaignEvent::Tick),
+            _ if interrupted.load(Ordering::Relaxed) => return RunsEnding::Interrupted,
+            Some(BaseMessage::Tests(_)) | None => return RunsEnding::Crashed,
         }
     }
-    RunsEnding::Interrupted
 }
 
-/// Returns whether a gate has started this process.
-pub(crate) fn is_old_program() -> bool {
-    std::env::var_os(VARIABLE).is_some()
+/// Returns none unless a gate has started this process.
+pub(crate) fn request_of_gate() -> Result<Option<BaseRequest>, CommandError> {
+    request_of_parent(VARIABLE)
 }
 
-/// Plays the runs that the gate asks for. `plan` is that of the command line.
-pub(crate) fn serve(mut plan: Plan) -> Result<Exit, CommandError> {
-    // This process must not outlive a gate that is killed.
-    let lines = read_lines(Box::new(io::stdin()), || std::process::exit(Exit::Interrupted as i32));
-    let mut gate = output::reserved_stdout();
-    send(&mut gate, &BaseMessage::Tests(plan.selection.tests.iter().map(|planned| planned.test.path()).collect()));
-    let Some(BaseRequest { tests, mode, iterations, inputs, caching }) = receive(&lines) else {
-        return Ok(Exit::Interrupted);
+/// Does what the gate asks for. `plan` is that of the command line.
+pub(crate) fn serve(mut plan: Plan, request: BaseRequest) -> Result<Exit, CommandError> {
+    let BaseRequest::Runs(BaseRuns { tests, mode, iterations, inputs, caching }) = request else {
+        send_to_parent(&BaseMessage::Tests(plan.selection.tests.iter().map(|planned| planned.test.path()).collect()));
+        return Ok(Exit::Passed);
     };
+    // From here on, the prints of the solution cannot get between the messages.
+    output::reserved_stdout();
     plan.schedule.mode = mode;
     plan.storage.caching = caching;
     let cache = inputs.and_then(|inputs| plan.cache_with(Arc::new(inputs), &plan.config()));
@@ -220,34 +191,10 @@ pub(crate) fn serve(mut plan: Plan) -> Result<Exit, CommandError> {
     let spec = CampaignSpec { tests: tests.into_iter().map(planned).collect(), ..plan.campaign() };
     let end = local::run_here(&plan, RunBatch { spec, iterations }, cache, &Arc::default(), &mut |event| {
         if let CampaignEvent::RunFinished(result, summary) = event {
-            send(&mut gate, &BaseMessage::Run(summary.index_of(result), Box::new(RunRecord::of(result))));
+            send_to_parent(&BaseMessage::Run(summary.index_of(result), Box::new(RunRecord::of(result))));
         }
     })?;
     let RunsEnding::Complete(work) = end else { unreachable!("nothing interrupts this process") };
-    send(&mut gate, &BaseMessage::Done(work));
+    send_to_parent(&BaseMessage::Done(work));
     Ok(Exit::Passed)
-}
-
-fn send(to: &mut dyn Write, message: &impl Serialize) {
-    let json = serde_json::to_vec(message).expect("all keys of messages are text");
-    // The first line break ends whatever the solution has printed. If the other side has gone, reading shows that.
-    let _ = to.write_all(&[b"\n", &json[..], b"\n"].concat());
-}
-
-/// Skips the lines that are no message. Returns none if the other side has gone.
-fn receive<T: DeserializeOwned>(lines: &Receiver<Vec<u8>>) -> Option<T> {
-    lines.iter().find_map(|line| serde_json::from_slice(&line).ok())
-}
-
-fn read_lines(from: Box<dyn Read + Send>, at_end: fn()) -> Receiver<Vec<u8>> {
-    let (sender, lines) = channel::bounded(16);
-    std::thread::spawn(move || {
-        for line in BufReader::new(from).split(b'\n').map_while(Result::ok) {
-            if sender.send(line).is_err() {
-                return;
-            }
-        }
-        at_end();
-    });
-    lines
 }
