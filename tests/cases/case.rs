@@ -9,6 +9,14 @@ use crate::expectation::Expectation;
 const DEFAULTS: [(&str, &str); 4] =
     [("--seed", "0x5eed"), ("-j", "1"), ("--color", "never"), ("--message-format", "json")];
 
+/// How much of a report must stay as it is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Snapshot {
+    None,
+    Outline,
+    OutlineAndScreen,
+}
+
 #[derive(Clone)]
 pub(crate) struct Case {
     pub(crate) what: String,
@@ -23,7 +31,7 @@ pub(crate) struct Case {
     pub(crate) before: Option<String>,
     /// The arguments of the command whose report is checked.
     pub(crate) command: String,
-    pub(crate) has_snapshot: bool,
+    pub(crate) snapshot: Snapshot,
     pub(crate) expectations: Vec<Expectation>,
     /// The first line after a rewrite, if that is known to move it.
     pub(crate) moved_line: Option<Expectation>,
@@ -51,10 +59,11 @@ impl Case {
         let before = header.take("before");
         let subcommand = header.take("command").unwrap_or("test");
         let arguments = header.take("run").ok_or("`run` is missing")?;
-        let has_snapshot = match header.take("snapshot") {
-            None => true,
-            Some("none") => false,
-            Some(other) => return Err(format!("`snapshot` is `{other}`, but can only be `none`")),
+        let snapshot = match header.take("snapshot") {
+            None => Snapshot::Outline,
+            Some("none") => Snapshot::None,
+            Some("screen") => Snapshot::OutlineAndScreen,
+            Some(other) => return Err(format!("`snapshot` is `{other}`, but can only be `none` or `screen`")),
         };
 
         let moved_line = header.take("rewritten").map(|place| Expectation::parse("at", place)).transpose()?;
@@ -81,7 +90,7 @@ impl Case {
             go: go.into(),
             before: before.map(with_defaults).transpose()?,
             command,
-            has_snapshot,
+            snapshot,
             expectations,
             moved_line,
         })

@@ -5,6 +5,7 @@ mod case;
 #[path = "../common/mod.rs"]
 mod common;
 mod expectation;
+mod outline;
 mod runner_tests;
 mod snapshot;
 mod solution;
@@ -13,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use case::Case;
+use case::{Case, Snapshot};
 use common::Ended;
 use common::agreement::Reports;
 use expectation::{Expectation, first_line};
@@ -118,16 +119,35 @@ fn check(name: &str, case: &Case) -> Result<(), Failed> {
     let mut results: Vec<Result<(), String>> = case.expectations.iter().map(meets).collect();
     results.push(agreement);
     // A long search ends at the failure that it reaches first, and its order depends on real time.
-    if !case.has_snapshot {
+    if case.snapshot == Snapshot::None {
         return verdict(case, &ended, results);
     }
     if let (Some(place), None) = (first_line(&ended.stderr), case.first_line()) {
         results.push(Err(format!("the report begins at {place}; if that is right, name it with `at`")));
     }
     if common::has_pinned_go() {
-        results.push(snapshot::check(name, &ended.stderr, &solution.folder()));
+        results.extend(check_snapshots(name, case, &ended, &solution));
     }
     verdict(case, &ended, results)
+}
+
+fn check_snapshots(name: &str, case: &Case, ended: &Ended, solution: &Solution) -> Vec<Result<(), String>> {
+    let mut results = Vec::new();
+    match ended.json_of("summary").pop() {
+        Some(summary) if case.command.contains("--until-new") => {
+            results.push(snapshot::check_outline(name, &outline::of_search(&summary)));
+        }
+        Some(summary) => {
+            results.push(snapshot::check_outline(name, &outline::of_summary(&summary)));
+            results.push(snapshot::check_sentences(&outline::sentences(&summary)));
+        }
+        // A command that ends before its campaign only prints its error.
+        None => results.push(snapshot::check_outline(name, "no campaign\n")),
+    }
+    if case.snapshot == Snapshot::OutlineAndScreen {
+        results.push(snapshot::check_screen(name, &ended.stderr, &solution.folder()));
+    }
+    results
 }
 
 /// How the code is written must not move the blame.

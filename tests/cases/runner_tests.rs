@@ -5,6 +5,7 @@ use libtest_mimic::{Failed, Trial};
 use crate::case::Case;
 use crate::common::{self, Bench, Ended};
 use crate::expectation::Expectation;
+use crate::outline;
 use crate::solution::Solution;
 
 const CASE: &str = "what: a bug\nbug: votes-twice\nrun: 3A\nexit: 1\n";
@@ -14,6 +15,7 @@ pub(crate) fn all() -> Vec<Trial> {
         Trial::test("runner::faulty_headers_are_refused", faulty_headers_are_refused),
         Trial::test("runner::patch_must_apply", patch_must_apply),
         Trial::test("runner::each_expectation_can_fail", each_expectation_can_fail),
+        Trial::test("runner::outline_has_the_claims_but_not_the_words", outline_has_the_claims_but_not_the_words),
     ]
 }
 
@@ -78,5 +80,28 @@ fn each_expectation_can_fail() -> Result<(), Failed> {
     }
     assert!(crate::snapshot::compare("a b\nc", "a\nb  c").is_ok());
     assert!(crate::snapshot::compare("a b\nc", "a b\nd").is_err_and(|change| change.ends_with("- c\n+ d")));
+    Ok(())
+}
+
+fn outline_has_the_claims_but_not_the_words() -> Result<(), Failed> {
+    let summary = |sentence: &str, notes: &[&str], hint: Option<&str>| {
+        let problem = serde_json::json!({
+            "severity": "error", "rule": "vote uniqueness", "headline": "a server voted twice", "notes": notes, "hint": hint,
+            "facts": [{"kind": "voted"}], "evidence": [sentence],
+        });
+        serde_json::json!({"problems": [problem]})
+    };
+    let original = summary("S1 voted in term 3 at 000.250000", &[], None);
+    let reworded = summary("at 000.250001, S1 gave its vote of term 3", &[], None);
+    assert_eq!(outline::of_summary(&original), outline::of_summary(&reworded));
+    assert_eq!(outline::sentences(&original), ["a server voted twice", "# voted in term # at #"]);
+    for changed in [
+        summary("S2 voted in term 3 at 000.250000", &[], None),
+        summary("S1 voted in term 4 at 000.250000", &[], None),
+        summary("S1 voted in term 3 at 000.250000", &["it had crashed"], None),
+        summary("S1 voted in term 3 at 000.250000", &[], Some("vote-not-saved")),
+    ] {
+        assert_ne!(outline::of_summary(&original), outline::of_summary(&changed), "{changed}");
+    }
     Ok(())
 }

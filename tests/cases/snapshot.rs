@@ -1,6 +1,7 @@
-//! Compares the report of a case with the one in `tests/fixtures/snapshots`.
+//! Compares the report of a case with what `tests/fixtures/cases` has of it: its outline, its sentences, and its screen.
 
-use std::path::Path;
+use std::fs::File;
+use std::path::{Path, PathBuf};
 
 use regex::Regex;
 
@@ -30,19 +31,49 @@ const VARIABLE: [(&str, &str); 12] = [
 ];
 
 /// `folder` is that of the solution.
-pub(crate) fn check(name: &str, report: &str, folder: &Path) -> Result<(), String> {
-    let mut report = report.replace(&*folder.to_string_lossy(), "FOLDER");
+pub(crate) fn check_screen(name: &str, screen: &str, folder: &Path) -> Result<(), String> {
+    let mut screen = screen.replace(&*folder.to_string_lossy(), "FOLDER");
     for (pattern, replacement) in VARIABLE {
-        report = Regex::new(pattern).expect("it is a pattern").replace_all(&report, replacement).into_owned();
+        screen = Regex::new(pattern).expect("it is a pattern").replace_all(&screen, replacement).into_owned();
     }
-    let file = Path::new(ROOT).join(format!("tests/fixtures/snapshots/{name}.txt"));
+    check_file(&fixture(&format!("screens/{name}.txt")), &screen)
+}
+
+pub(crate) fn check_outline(name: &str, outline: &str) -> Result<(), String> {
+    check_file(&fixture(&format!("outlines/{name}.txt")), outline)
+}
+
+/// All cases share one list, so that rewording a sentence changes one file.
+pub(crate) fn check_sentences(sentences: &[String]) -> Result<(), String> {
+    let file = fixture("sentences.txt");
+    // Each case has its own process.
+    let lock = File::open(fixture("")).map_err(|error| error.to_string())?;
+    lock.lock().map_err(|error| error.to_string())?;
+    let text = std::fs::read_to_string(&file).unwrap_or_default();
+    let mut known = Vec::from_iter(text.lines());
+    let Some(unknown) = sentences.iter().find(|sentence| !known.contains(&sentence.as_str())) else { return Ok(()) };
+    if std::env::var_os(UPDATE).is_none() {
+        return Err(format!("{} lacks this sentence:\n{unknown}\nif it is right, set {UPDATE}=1", file.display()));
+    }
+    known.extend(sentences.iter().map(String::as_str));
+    known.sort_unstable();
+    known.dedup();
+    std::fs::write(&file, known.join("\n") + "\n").map_err(|error| error.to_string())
+}
+
+fn fixture(name: &str) -> PathBuf {
+    Path::new(ROOT).join("tests/fixtures/cases").join(name)
+}
+
+fn check_file(file: &Path, report: &str) -> Result<(), String> {
     if std::env::var_os(UPDATE).is_some() {
         std::fs::create_dir_all(file.parent().expect("it is in a folder")).map_err(|error| error.to_string())?;
-        return std::fs::write(&file, report).map_err(|error| error.to_string());
+        return std::fs::write(file, report).map_err(|error| error.to_string());
     }
     let snapshot =
-        std::fs::read_to_string(&file).map_err(|error| format!("{}: {error}; set {UPDATE}=1", file.display()))?;
-    compare(&snapshot, &report).map_err(|change| format!("{change}\nif that is right, set {UPDATE}=1"))
+        std::fs::read_to_string(file).map_err(|error| format!("{}: {error}; set {UPDATE}=1", file.display()))?;
+    compare(&snapshot, report)
+        .map_err(|change| format!("{}: {change}\nif that is right, set {UPDATE}=1", file.display()))
 }
 
 /// Lines break at other words if the program has another path, so only the words count.
