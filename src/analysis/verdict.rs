@@ -37,7 +37,7 @@ pub(crate) enum CourseError<'a> {
 }
 
 /// What a verdict needs besides the runs.
-#[derive(Default)]
+#[derive(Clone, Copy, Default)]
 pub(crate) struct VerdictContext<'a> {
     pub(crate) comparison: Option<&'a CampaignComparison>,
     /// Whether the problems of the baseline pass.
@@ -48,8 +48,6 @@ pub(crate) struct VerdictContext<'a> {
     pub(crate) has_old_course_errors: bool,
     /// Ctrl-C can also come after the last run, while another revision is compared.
     pub(crate) is_interrupted: bool,
-    /// None for a stored campaign, which is judged without the solution's record.
-    pub(crate) changes: Option<HistoryChanges>,
 }
 
 pub(crate) struct Verdict<'a> {
@@ -67,20 +65,32 @@ pub(crate) struct Verdict<'a> {
 
 impl<'a> Verdict<'a> {
     pub(crate) fn new(summary: &'a DiagnosedResults, context: VerdictContext<'_>) -> Verdict<'a> {
-        let VerdictContext { comparison, allows_known, is_accepted, has_old_course_errors, is_interrupted, changes } =
-            context;
         let problems = summary.problems();
         let mut course_errors = Vec::from_iter(summary.diagnoses.course_errors().iter().map(CourseError::InCode));
-        let has_new_course_error = !course_errors.is_empty() && !has_old_course_errors;
+        if summary.time_of_raft_lab() > LAB_TIME {
+            course_errors.push(CourseError::TooSlow(summary.time_of_raft_lab()));
+        }
+        // A command that knows the problem history replaces these.
+        let current = problems.iter().map(|problem| ChangedProblem::of(problem, None)).collect();
+        let changes = HistoryChanges { current, earlier: Vec::new() };
+        let status = CampaignStatus::Incomplete;
+        let mut verdict =
+            Verdict { summary, status, problems, course_errors, changes, allows_errors: false, is_accepted: false };
+        verdict.judge(context);
+        verdict
+    }
+
+    /// Decides the status again, for example after the user has accepted the errors.
+    pub(crate) fn judge(&mut self, context: VerdictContext<'_>) {
+        let VerdictContext { comparison, allows_known, is_accepted, has_old_course_errors, is_interrupted } = context;
+        let summary = self.summary;
         // In a gate, the metrics decide whether a slower Raft is a regression.
-        course_errors
-            .extend(Some(summary.time_of_raft_lab()).filter(|time| *time > LAB_TIME).map(CourseError::TooSlow));
-        let has_errors =
-            summary.failed() > 0 || problems.iter().any(|problem| problem.is_error) || !course_errors.is_empty();
+        let has_new_course_error = !summary.diagnoses.course_errors().is_empty() && !has_old_course_errors;
+        let has_errors = summary.failed() > 0 || self.has_error();
         let are_known = allows_known
             && !has_new_course_error
             && comparison.is_some_and(|comparison| !comparison.has_more_problems());
-        let status = if summary.has_failed_build {
+        self.status = if summary.has_failed_build {
             CampaignStatus::NotCompiled
         } else if summary.is_only_unsupported() {
             CampaignStatus::Unsupported
@@ -99,12 +109,8 @@ impl<'a> Verdict<'a> {
         } else {
             CampaignStatus::Passed
         };
-        let changes = changes.unwrap_or_else(|| HistoryChanges {
-            current: problems.iter().map(|problem| ChangedProblem::of(problem, None)).collect(),
-            earlier: Vec::new(),
-        });
-        let allows_errors = has_errors && matches!(status, CampaignStatus::Passed | CampaignStatus::Worse);
-        Verdict { summary, status, problems, course_errors, changes, allows_errors, is_accepted }
+        self.allows_errors = has_errors && matches!(self.status, CampaignStatus::Passed | CampaignStatus::Worse);
+        self.is_accepted = is_accepted;
     }
 
     /// Judges the runs alone.

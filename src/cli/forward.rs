@@ -3,8 +3,8 @@
 use std::ffi::OsString;
 
 use super::args::CliCommand;
-use crate::commands::campaign::args::TestArgs;
-use crate::commands::campaign::failed::EarlierFailures;
+use crate::commands::test::args::TestArgs;
+use crate::commands::test::failed::EarlierFailures;
 use crate::commands::view::trace_file;
 use crate::project::cargo::build::BuildMessages;
 use crate::project::cargo::find::crate_here;
@@ -22,7 +22,7 @@ pub(super) fn to_crate_here(command: &CliCommand, arguments: &[OsString]) -> Res
     let campaign = match command {
         CliCommand::Test(args) if repeats_other_solution(args)? => return Ok(()),
         CliCommand::Test(args) => Some(&args.campaign),
-        CliCommand::Check(args) => Some(&args.test.campaign),
+        CliCommand::Check(args) => Some(&args.campaign),
         CliCommand::Gate(args) => Some(&args.campaign),
         _ => None,
     };
@@ -41,7 +41,7 @@ fn runs_solution_here(command: &CliCommand) -> bool {
     // Without `_`, whoever adds a command must decide whether it may run a stranger's code.
     match command {
         CliCommand::Test(args) => is_here(&args.campaign.solution),
-        CliCommand::Check(args) => is_here(&args.test.campaign.solution),
+        CliCommand::Check(args) => is_here(&args.campaign.solution),
         CliCommand::Gate(args) => is_here(&args.campaign.solution),
         CliCommand::Replay(args) => is_here(&args.run.solution),
         CliCommand::Shrink(args) => is_here(&args.run.solution),

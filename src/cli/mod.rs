@@ -8,18 +8,14 @@
 //! | `args` | The list of commands, and the layout of the help. Each command's options are in its own directory. |
 //! | `spelling` | Translates the flags of `go test` |
 //! | `forward` | Passes a command on to the user's crate |
-//! | `test`, `check`, `gate` | Turn the arguments of these commands into a plan, and start their steps |
 //! | `version` | The text of `--version` |
 //! | `manual` | Tests that generate the reference pages of the manual |
 
 mod args;
-mod check;
 mod forward;
-mod gate;
 #[cfg(test)]
 mod manual;
 mod spelling;
-mod test;
 mod version;
 
 use std::ffi::OsString;
@@ -31,7 +27,8 @@ use crate::api::{MakeRaft, Submission};
 #[cfg(feature = "go")]
 use crate::commands::doctor;
 use crate::commands::{
-    clean, colour, compare, explain, grep, list, merge, new, problems, replay, report, show, shrink, view, watch,
+    check, clean, colour, compare, explain, gate, grep, list, merge, new, problems, replay, report, show, shrink, test,
+    view, watch,
 };
 #[cfg(all(unix, feature = "grade"))]
 use crate::grade::{ClassDir, GraderTask, become_confined, command as grading, parsed_for_a_grader};

@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use clap::Args as _;
 
-use crate::commands::campaign::args::TestArgs;
+use crate::commands::test::args::TestArgs;
 use crate::project::error::CommandError;
 use crate::report::console;
 

@@ -142,7 +142,7 @@ impl From<RulesArgs> for RuleSettings {
 }
 
 /// What a campaign is compared with.
-#[derive(clap::Args, Clone)]
+#[derive(clap::Args, Clone, Default)]
 pub(crate) struct BaselineArgs {
     /// Compare the results with this baseline file, or with the results in this directory. The exit code is 5 if anything got worse.
     #[arg(long, value_name = "FILE")]
@@ -160,6 +160,12 @@ pub(crate) struct BaselineArgs {
     /// Read the thresholds for metrics from this file. The default is the nearest ci/gate.toml around your solution, or built-in values.
     #[arg(long, value_name = "FILE", requires = "baseline")]
     pub(crate) gate: Option<PathBuf>,
+}
+
+impl BaselineArgs {
+    pub(crate) fn is_used(&self) -> bool {
+        self.baseline.is_some() || self.save_baseline.is_some()
+    }
 }
 
 /// Which reports are written, and where.

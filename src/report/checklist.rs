@@ -10,35 +10,18 @@ use super::units::count;
 use super::wrap::{terminal_width, wrap};
 use crate::analysis::diagnosis::Diagnosis;
 use crate::runner::{CampaignResults, Finding, RunResult};
-use crate::sim::evidence::Fact;
 
 /// The column at which the name of a test begins.
 const INDENT: usize = 8;
 
-/// Maximum numbers of lines with evidence, and of characters in one. They can quote the solution.
-const EVIDENCE_LINES: usize = 3;
-const LONGEST_LINE: usize = 300;
+/// Maximum number of characters in the name of a failure, which can quote the solution.
+const LONGEST_NAME: usize = 300;
 
-/// Says what was seen in a failed run, unless its failure is among the `named` ones. The cause needs a diagnosis, which can take long.
-pub(super) fn evidence_lines(result: &RunResult, named: &mut BTreeSet<String>) -> Vec<String> {
-    let Some(finding) = result.run.outcome.finding() else { return Vec::new() };
-    let terms = &result.wording.terms;
-    let name = name_of_finding(finding, &Diagnosis::UNKNOWN, terms);
-    if !named.insert(name.clone()) {
-        return Vec::new();
-    }
-    // Only the diagnosis knows which of a finding's own lines matters, so this names none.
-    let text_of = |fact: &Fact| match fact {
-        Fact::Panicked { message, .. } => Some(message.clone()),
-        _ if finding.place.is_some() || fact.is_note() => None,
-        _ => Some(fact.text(terms)),
-    };
-    let seen: Vec<String> = finding.evidence.iter().filter_map(text_of).filter(|text| *text != name).collect();
-    let row = |text: &str, indent: usize| {
-        wrap(&format!("{:indent$}{}", "", line(&clipped(text, LONGEST_LINE))), terminal_width(), INDENT + 4)
-    };
-    let details = seen.iter().flat_map(|text| text.lines()).take(EVIDENCE_LINES).map(|text| row(text, INDENT + 2));
-    std::iter::once(row(&name, INDENT)).chain(details).collect()
+/// Names the failure of a run, unless it is among the `named` ones. Its report needs a diagnosis, which can take long.
+pub(super) fn failure_name(result: &RunResult, named: &mut BTreeSet<String>) -> Option<String> {
+    let name = name_of_finding(result.run.outcome.finding()?, &Diagnosis::UNKNOWN, &result.wording.terms);
+    let row = format!("{:INDENT$}{}", "", line(&clipped(&name, LONGEST_NAME)));
+    named.insert(name).then(|| wrap(&row, terminal_width(), INDENT + 2))
 }
 
 /// Returns the line about a run that `summary` already contains. Only the first run of a course's test has one, the first

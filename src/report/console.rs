@@ -112,7 +112,7 @@ pub(crate) fn setting_up_go() -> ProgressBar {
 }
 
 /// Shows on a terminal how long some work has taken, until the result is finished or dropped.
-pub(crate) fn spinner(work: &'static str) -> ProgressBar {
+pub(super) fn spinner(work: &'static str) -> ProgressBar {
     let style = ProgressStyle::with_template("{spinner} {elapsed} {msg}").expect("it is sound");
     let progress = ProgressBar::new_spinner().with_style(style).with_message(work);
     progress.enable_steady_tick(std::time::Duration::from_millis(200));

@@ -1,22 +1,28 @@
-//! Describes a finding for `raftlab test` and for report files. `summary/problem.rs` has the layout of `check` and `gate`.
-//! The full description adds the state of the servers and the usual bugs.
+//! Describes a finding as a compiler does: what went wrong, where, the evidence, and a command. Every command and every report
+//! file has this layout.
 
 use colored::Colorize as _;
 
 use super::ReplayCommand;
 use super::explanation::explanation_text;
 use super::finding::{beside, rule_line};
-use super::lines::DescriptionLines;
+use super::headline::headline;
+use super::lines::{DescriptionLines, LABEL_WIDTH};
+use super::plain::{clipped, line};
 use super::snippet::{other_location, position, snippet};
 use super::suggested_query::SuggestedQuery;
 use super::units::{count, percent};
-use crate::analysis::diagnosis::{Diagnosis, SearchEnd, hint};
+use super::wrap::{UNWRAPPED, wrap};
+use crate::analysis::diagnosis::{Diagnosis, Location, SearchEnd, hint};
 use crate::analysis::explain::Explanation;
-use crate::runner::{Finding, RunResult, failure_rate_upper_95};
+use crate::runner::{Finding, NOT_WRITTEN, RunResult, failure_rate_upper_95};
 use crate::sim::evidence::Fact;
 use crate::tester::cluster::Circumstances;
 use crate::tester::lab::{KnownBug, Wording};
 use crate::tester::rules::rule_named;
+
+/// Maximum number of characters in a headline, which can quote the solution.
+const LONGEST_HEADLINE: usize = 300;
 
 /// Maximum number of likely mistakes that are named.
 const MISTAKES: usize = 3;
@@ -27,8 +33,10 @@ const EVIDENCE: usize = 8;
 /// How much of a description is shown.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum DetailLevel {
-    /// The source lines and the evidence.
     Short,
+    /// Also all that is known about this run. `raftlab replay` shows this.
+    Run,
+    /// Also raftlab's own names, the links to other findings, and the statistics. `--verbose` and report files show this.
     Full,
 }
 
@@ -45,7 +53,14 @@ pub(crate) struct FindingDescription<'a> {
     pub(crate) result: &'a RunResult,
     pub(crate) finding: &'a Finding,
     pub(crate) diagnosis: &'a Diagnosis,
+    /// The lines of the diagnosis, with the paths that the reader can open.
+    pub(crate) locations: Vec<Location>,
+    pub(crate) width: usize,
     pub(crate) is_error: bool,
+    /// Whether it is an error with which a gate passes.
+    pub(crate) is_allowed: bool,
+    /// What it does to the tests.
+    pub(crate) effect: Option<String>,
     /// Its place in the order of fixing, and the reason.
     pub(crate) priority: Option<String>,
     pub(crate) frequency: Option<Frequency>,
@@ -73,6 +88,10 @@ impl<'a> FindingDescription<'a> {
             finding,
             diagnosis,
             is_error: finding.severity_in(&result.test).is_error(),
+            locations: diagnosis.locations.clone(),
+            width: UNWRAPPED,
+            is_allowed: false,
+            effect: None,
             priority: None,
             frequency: None,
             fails: None,
@@ -86,51 +105,89 @@ impl<'a> FindingDescription<'a> {
         }
     }
 
-    /// Returns the first line, such as `VIOLATED 2C/persist1  iteration 7, seed 0x000000000005eed0`.
-    pub(crate) fn head(&self) -> String {
-        if self.is_secret {
-            return self.title();
+    /// Names the run and its outcome, such as `VIOLATED 2C/persist1  iteration 7, seed 0x000000000005eed0`.
+    pub(crate) fn run_line(&self) -> String {
+        let RunResult { test, iteration, seed, .. } = self.result;
+        let title = format!("{} {}", self.outcome().to_uppercase(), test.path());
+        match iteration {
+            _ if self.is_secret => title,
+            // Only the run's seed is known.
+            0 => format!("{title}  seed {seed}"),
+            _ => format!("{title}  iteration {iteration}, seed {seed}"),
         }
-        let RunResult { iteration, seed, .. } = self.result;
-        // The iteration is 0 if only the run's seed is known.
-        let iteration = if *iteration > 0 { format!("iteration {iteration}, ") } else { String::new() };
-        let priority = self.priority.as_ref().map(|priority| format!("  {}", format!("[{priority}]").bold()));
-        format!("{}  {iteration}seed {seed}{}", self.title(), priority.unwrap_or_default())
     }
 
-    /// Returns the outcome and the test, such as `VIOLATED 2C/persist1`.
+    fn is_unwritten(&self) -> bool {
+        self.diagnosis.unwritten.is_some() || self.finding.rule == NOT_WRITTEN
+    }
+
+    /// Returns the sentence that says what went wrong.
     pub(crate) fn title(&self) -> String {
-        let title = format!("{} {}", self.outcome().to_uppercase(), self.result.test.path()).bold();
-        if self.outcome() == "warning" { title.yellow().to_string() } else { title.red().to_string() }
+        // Whoever searches the log of a passing gate for `error:` at the start of a line must not find its allowed errors.
+        let kind = match (self.is_allowed, self.is_unwritten()) {
+            (true, true) => "still to do:".yellow(),
+            (true, false) => "allowed error:".yellow(),
+            (false, true) => "not written yet:".yellow(),
+            (false, false) if self.is_error => "error:".red(),
+            (false, false) => "warning:".yellow(),
+        };
+        let sentence = headline(self.finding, self.diagnosis, &self.result.wording.terms);
+        wrap(&format!("{} {}", kind.bold(), line(&clipped(&sentence, LONGEST_HEADLINE)).bold()), self.width, 2)
     }
 
-    /// Returns the rule, the source lines and the evidence in full. They do not reveal the run's seed.
-    #[cfg(feature = "grade")]
-    pub(crate) fn body(&self) -> String {
+    /// Returns the title, the source lines and the evidence. They do not reveal the run's seed.
+    pub(crate) fn body(&self, detail: DetailLevel) -> String {
         let mut lines = DescriptionLines::default();
-        self.add_body(&mut lines, DetailLevel::Full);
+        lines.add(&self.title());
+        if let Some(first) = self.locations.first() {
+            lines.add(&snippet(first, self.width));
+        }
+        if let Some(piece) = self.diagnosis.unwritten {
+            lines.add(&wrap(&format!("Next: {}.", piece.task()), self.width, 0));
+        }
+        // What missing code has failed to do is no news.
+        if detail != DetailLevel::Short || !self.is_unwritten() {
+            lines.add_wrapped(self.evidence(detail), self.width, LABEL_WIDTH);
+        }
         lines.text()
     }
 
-    fn add_body(&self, lines: &mut DescriptionLines, detail: DetailLevel) {
-        let frequency = self.frequency().map(|frequency| format!("    {}", frequency.dimmed()));
-        lines.add(&format!("  {}{}", rule_line(self.finding), frequency.unwrap_or_default()));
-        self.add_locations(lines, detail);
-        if let Some(piece) = self.diagnosis.unwritten {
-            lines.labelled("why", Some(format!("not written yet: {}; {}", piece.name(), piece.evidence())));
-            lines.labelled("next", Some(piece.task().to_owned()));
+    fn evidence(&self, detail: DetailLevel) -> DescriptionLines {
+        let FindingDescription { result, finding, diagnosis, .. } = *self;
+        let mut lines = DescriptionLines::default();
+        for (place, detail) in diagnosis.details().enumerate() {
+            lines.labelled(if place == 0 { "why" } else { "" }, Some(detail.trim_start().to_owned()));
         }
-        for (place, note) in self.diagnosis.why().into_iter().enumerate() {
-            lines.labelled(if place == 0 { "why" } else { "" }, Some(note));
+        for other in self.locations.iter().skip(1) {
+            lines.add(&other_location(other, &self.locations[0]));
         }
-        self.add_evidence(lines, detail);
-        if !self.diagnosis.locations.is_empty() {
+        for step in diagnosis.last_steps.iter().filter(|_| self.locations.is_empty()) {
+            lines.labelled("last", Some(format!("{}: {}", position(step), step.says)));
+        }
+        self.add_facts(&mut lines, detail);
+        // Report files also describe runs whose cause nobody has searched.
+        if detail == DetailLevel::Short || *diagnosis != Diagnosis::UNKNOWN {
             lines.labelled("note", self.unknown_cause());
         }
+        lines.labelled("note", self.not_demanded_yet());
+        lines.labelled("hint", self.hint());
+        if let Some(rule) = rule_named(&finding.rule) {
+            lines.labelled("paper", Some(format!("{}: {}", result.wording.cite(rule.source), rule.says)));
+        }
+        lines.labelled("effect", self.effect.clone());
+        if detail == DetailLevel::Full || detail == DetailLevel::Run && rule_named(&finding.rule).is_some() {
+            lines.labelled("rule", Some(rule_line(finding)));
+        }
+        if let Some(server) = finding.servers.first().filter(|_| finding.place.is_none()) {
+            let key =
+                format!("{server}.1 is server {} before its first restart. Times are in seconds.", server.number());
+            lines.labelled("key", Some(key));
+        }
+        lines
     }
 
     /// Says so if raftlab only knows what has happened, and not why.
-    pub(super) fn unknown_cause(&self) -> Option<String> {
+    fn unknown_cause(&self) -> Option<String> {
         let Diagnosis { step, unwritten, locations, hint, .. } = self.diagnosis;
         // The evidence of a panic, a race or a deadlock says what its lines have done wrong.
         let names_lines = self.finding.place.is_some();
@@ -144,6 +201,9 @@ impl<'a> FindingDescription<'a> {
         }
         if self.diagnosis.search == SearchEnd::GivenUp {
             return Some("raftlab stopped looking for the cause; `replay` looks again".to_owned());
+        }
+        if self.diagnosis.search == SearchEnd::OtherRun {
+            return Some("the cause is unknown, because the run was different when it was repeated".to_owned());
         }
         let lines =
             if locations.is_empty() { "" } else { "; the code above was involved in the failure, but may be correct" };
@@ -166,67 +226,45 @@ impl<'a> FindingDescription<'a> {
 
     /// Returns the description as several lines.
     pub(crate) fn text(&self, detail: DetailLevel, replay: &ReplayCommand) -> String {
-        let FindingDescription { result, finding, .. } = *self;
+        let FindingDescription { result, finding, diagnosis, .. } = *self;
+        let terms = &result.wording.terms;
         let mut lines = DescriptionLines::default();
-        lines.add(&self.head());
-        self.add_body(&mut lines, detail);
-        lines.labelled("fails", self.fails.clone());
-        lines.labelled("also", self.also.clone());
-        lines.labelled("causes", self.leads_to.clone());
-        lines.labelled("rate", self.rate().filter(|_| detail == DetailLevel::Full));
-        lines.labelled("note", self.not_demanded_yet());
+        lines.add(&self.body(detail));
         if detail == DetailLevel::Full {
-            let terms = &result.wording.terms;
-            self.others.iter().for_each(|other| lines.add(&beside(other, terms)));
-            if let Some(explanation) = self.explanation {
-                lines.add(&explanation_text(explanation, finding, terms));
-            }
+            lines.labelled("run", Some(self.run_line()));
+            lines.labelled("runs", self.frequency());
+            lines.labelled("rate", self.rate());
+            lines.labelled("order", self.priority.clone());
+            lines.labelled("fails", self.fails.clone());
+            lines.labelled("also", self.also.clone());
+            lines.labelled("causes", self.leads_to.clone());
         }
-        lines.labelled("hint", self.hint(detail));
+        self.others.iter().for_each(|other| lines.add(&beside(other, terms)));
+        if let Some(explanation) = self.explanation {
+            lines.add(&explanation_text(explanation, finding, terms));
+        }
         // The usual mistakes are those of students with the course's interface, in code that they have written.
-        if detail == DetailLevel::Full && result.run.profile.has_course_interface && self.diagnosis.unwritten.is_none()
-        {
+        if result.run.profile.has_course_interface && diagnosis.unwritten.is_none() {
             lines.add(&usual_bugs(&self.mistakes, &result.wording));
         }
-        lines.labelled(
-            "paper",
-            rule_named(&finding.rule).map(|rule| format!("{}: {}", result.wording.cite(rule.source), rule.says)),
-        );
+        if self.is_secret {
+            return lines.text();
+        }
+        if detail == DetailLevel::Short {
+            lines.labelled("trace", trace_name(result).filter(|_| !self.is_unwritten()));
+            lines.labelled("repeat", Some(replay.of_run(result)));
+            return lines.text();
+        }
         lines.labelled("trace", result.trace.as_ref().map(|trace| trace.display().to_string()));
-        lines.labelled("repeat", (!self.is_secret).then(|| replay.of_run(result)));
-        let command =
-            |question: SuggestedQuery| format!("{} {} {}", replay.of_run(result), question.options, question.position);
-        lines.labelled("debug", self.question().map(command));
+        lines.labelled("repeat", Some(replay.of_run(result)));
+        if let Some(query) = SuggestedQuery::about(result, finding, diagnosis) {
+            lines.labelled("debug", Some(format!("{} {} {}", replay.of_run(result), query.options, query.position)));
+        }
         lines.text()
     }
 
-    fn question(&self) -> Option<SuggestedQuery> {
-        SuggestedQuery::about(self.result, self.finding, self.diagnosis).filter(|_| !self.is_secret)
-    }
-
-    fn add_locations(&self, lines: &mut DescriptionLines, detail: DetailLevel) {
-        if let Some((first, others)) = self.diagnosis.locations.split_first() {
-            lines.add(&snippet(first).concat());
-            for other in others.iter().take(if detail == DetailLevel::Full { 3 } else { 2 }) {
-                lines.add(&other_location(other, first));
-            }
-            return;
-        }
-        let Diagnosis { search, last_steps, .. } = self.diagnosis;
-        let reason = match search {
-            SearchEnd::GivenUp => "not found, because raftlab stopped looking; the command below looks again",
-            SearchEnd::OtherRun => "not found, because the run was different when it was repeated",
-            SearchEnd::Complete if last_steps.is_empty() => return,
-            SearchEnd::Complete => "no statement is known to be wrong; these were the last steps",
-        };
-        lines.labelled("line", Some(reason.to_owned()));
-        for step in last_steps.iter().take(3) {
-            lines.labelled("last", Some(format!("{}: {}", position(step), step.says)));
-        }
-    }
-
-    /// Adds the evidence. A short description leaves out what the locations say, and most of a long text.
-    pub(super) fn add_evidence(&self, lines: &mut DescriptionLines, detail: DetailLevel) {
+    /// A short description leaves out what the locations say, and most of a long text.
+    fn add_facts(&self, lines: &mut DescriptionLines, detail: DetailLevel) {
         let terms = &self.result.wording.terms;
         let is_said = |fact: &&Fact| {
             self.diagnosis.locations.iter().take(2).any(|shown| match fact {
@@ -237,15 +275,16 @@ impl<'a> FindingDescription<'a> {
                 _ => shown.says == fact.text(terms),
             })
         };
+        let is_shown = |fact: &&Fact| match fact {
+            // The headline already says what the wrong step has done.
+            Fact::MissedDuty { .. } if self.diagnosis.step.is_some() => false,
+            // This only has the name of a check.
+            Fact::NoticedBy { .. } => detail == DetailLevel::Full,
+            _ => detail != DetailLevel::Short || !is_said(fact),
+        };
         let (notes, facts): (Vec<&Fact>, Vec<&Fact>) = self.finding.evidence.iter().partition(|fact| fact.is_note());
-        // A diagnosis with the wrong step already says what that has done.
-        let is_step = |fact: &&Fact| matches!(fact, Fact::MissedDuty { .. }) && self.diagnosis.step.is_some();
-        let facts = facts
-            .into_iter()
-            .filter(|fact| !is_step(fact))
-            .filter(|fact| detail == DetailLevel::Full || !is_said(fact));
-        let text = facts.map(|fact| fact.text(terms)).collect::<Vec<_>>().join("\n");
-        let most = if detail == DetailLevel::Full { usize::MAX } else { EVIDENCE };
+        let text = Vec::from_iter(facts.into_iter().filter(is_shown).map(|fact| fact.text(terms))).join("\n");
+        let most = if detail == DetailLevel::Short { EVIDENCE } else { usize::MAX };
         for (place, line) in text.lines().take(most).enumerate() {
             lines.labelled(if place == 0 { "seen" } else { "" }, Some(line.to_owned()));
         }
@@ -277,18 +316,27 @@ impl<'a> FindingDescription<'a> {
         Some(format!("{} (95 % confidence: at most {})", percent(runs as f64 / played as f64), percent(bound)))
     }
 
-    pub(super) fn not_demanded_yet(&self) -> Option<String> {
+    fn not_demanded_yet(&self) -> Option<String> {
         let rule = rule_named(&self.finding.rule)?;
         let is_early = self.finding.severity() != self.finding.severity_in(&self.result.test);
         is_early.then(|| format!("this is an error from part {} on", rule.properties().first_part.letter()))
     }
 
-    pub(super) fn hint(&self, detail: DetailLevel) -> Option<String> {
+    fn hint(&self) -> Option<String> {
         let terms = &self.result.wording.terms;
         let KnownBug { title, id, look, .. } = hint(self.result, self.finding, self.diagnosis)?;
-        let is_listed = detail == DetailLevel::Full && self.mistakes.first().is_some_and(|first| first.id == *id);
-        (!is_listed).then(|| format!("{} ({id}); look {}", terms.fill(title), terms.fill(look)))
+        let is_listed = self.mistakes.first().is_some_and(|first| first.id == *id);
+        (!is_listed).then(|| format!("{}; look {} (`raftlab explain {id}`)", terms.fill(title), terms.fill(look)))
     }
+}
+
+/// Returns the name of a campaign's trace that `raftlab show` and `raftlab grep` take. The path would need two rows.
+fn trace_name(result: &RunResult) -> Option<String> {
+    let trace = result.trace.as_ref()?;
+    if !trace.parent()?.ends_with(&result.test.name) {
+        return None;
+    }
+    Some(line(&format!("{}/{}", result.test.name, trace.file_prefix()?.display())))
 }
 
 pub(crate) fn usual_bugs(mistakes: &[&KnownBug], wording: &Wording) -> String {

@@ -13,9 +13,14 @@ use crate::tester::lab::KnownBug;
 const NAMED: usize = 3;
 
 /// Describes a failed run in one line.
-pub(crate) fn failure_line(result: &RunResult) -> String {
+pub(super) fn failure_line(result: &RunResult) -> String {
     of_run(result, &Diagnosis::UNKNOWN)
-        .map_or_else(String::new, |run| format!("{}: {}", run.head(), rule_line(run.finding)))
+        .map_or_else(String::new, |run| format!("{}: {}", run.run_line(), rule_line(run.finding)))
+}
+
+/// Returns the sentence with which the report of a failed run begins.
+pub(crate) fn failure_title(result: &RunResult, diagnosis: &Diagnosis) -> String {
+    of_run(result, diagnosis).map_or_else(String::new, |run| run.title())
 }
 
 /// Describes a failed run in full, and names these mistakes as likely causes. Returns an empty text if the run passed.

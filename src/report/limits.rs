@@ -121,16 +121,17 @@ pub(super) fn disabled_rules(summary: &CampaignResults, chosen: RuleSet) -> Vec<
     if !summary.shown.is_watched() || unwritten.map(|group| group.count).sum::<u64>() == summary.run_count() {
         return lines;
     }
-    if let Some(test) =
-        summary.tests.iter().find(|test| test.played > 0 && lacks_snapshots_in(summary, &test.test.part))
-    {
-        let part = line(&test.test.part);
-        lines.push(format!(
-            "{part} was not exercised: no server has taken a snapshot, so its passes say nothing about them"
-        ));
-    }
+    lines.extend(unexercised_part(summary));
     lines.extend(blind_rules(summary, chosen));
     lines
+}
+
+pub(super) fn unexercised_part(summary: &CampaignResults) -> Option<String> {
+    let test = summary.tests.iter().find(|test| test.played > 0 && lacks_snapshots_in(summary, &test.test.part))?;
+    let part = line(&test.test.part);
+    summary.shown.is_watched().then(|| {
+        format!("{part} was not exercised: no server has taken a snapshot, so its passes say nothing about them")
+    })
 }
 
 /// Returns whether this part is about snapshots, and no run has had one. A library can pass it nevertheless, because its log has

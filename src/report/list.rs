@@ -2,8 +2,9 @@
 
 use super::headline::full_name;
 use super::plain::line;
+use super::problems::ProblemPage;
 use super::units::count;
-use super::wrap::{terminal_width, wrap};
+use super::wrap::{report_width, wrap};
 use crate::analysis::verdict::Verdict;
 
 /// The column at which the name of a problem begins.
@@ -18,38 +19,43 @@ pub(crate) enum ReplayHint {
 }
 
 /// Formats a row such as ` 2  error    too many heartbeats, in beat (raft/replication.go:69)`.
-pub(crate) fn row(number: usize, kind: &str, name: &str, detail: &str) -> String {
+pub(crate) fn row(number: &str, is_error: bool, name: &str, detail: &str) -> String {
     let detail = if detail.is_empty() { String::new() } else { format!(" ({})", line(detail)) };
-    wrap(&format!("{number:2}  {kind:7}  {name}{detail}"), terminal_width(), INDENT) + "\n"
+    let kind = if is_error { "error" } else { "warning" };
+    wrap(&format!("{number:>2}  {kind:7}  {name}{detail}"), report_width(), INDENT) + "\n"
 }
 
-pub(crate) fn severity(is_error: bool) -> &'static str {
-    if is_error { "error" } else { "warning" }
+/// The problems of a verdict, as rows.
+#[derive(Clone, Copy)]
+pub(super) struct ProblemList<'a> {
+    pub(super) page: &'a ProblemPage,
+    pub(super) verdict: &'a Verdict<'a>,
+    pub(super) repeat: ReplayHint,
 }
 
-/// Formats the problem at `place` of a verdict.
-pub(super) fn row_of(verdict: &Verdict<'_>, place: usize, repeat: ReplayHint) -> String {
-    let problem = &verdict.problems[place];
-    let result = &problem.lead().result;
-    let mut details = Vec::from_iter(problem.locations().first().map(|first| first.location()));
-    if repeat == ReplayHint::BySeed {
-        details.push(format!("{} --seed {}", result.test.path(), result.seed));
+impl ProblemList<'_> {
+    pub(super) fn row(&self, place: usize) -> String {
+        let problem = &self.verdict.problems[place];
+        let result = &problem.lead().result;
+        let mut details = Vec::from_iter(self.page.place_of(problem));
+        if self.repeat == ReplayHint::BySeed {
+            details.push(format!("{} --seed {}", result.test.path(), result.seed));
+        }
+        let name = full_name(&self.verdict.changes.current[place].name, &self.verdict.summary.terms);
+        row(&(place + 1).to_string(), problem.is_error, &name, &details.join("; "))
     }
-    let name = full_name(&verdict.changes.current[place].name, &verdict.summary.terms);
-    row(place + 1, severity(problem.is_error), &name, &details.join("; "))
-}
 
-/// Lists the problems from the place `first` on. Returns an empty text if there are none.
-pub(super) fn others(verdict: &Verdict<'_>, first: usize, repeat: ReplayHint) -> String {
-    let others = verdict.problems.get(first..).unwrap_or_default();
-    if others.is_empty() {
-        return String::new();
+    /// Lists the problems at these places, and says how to see their reports. Returns an empty text if there are none.
+    pub(super) fn titled(&self, places: &[usize]) -> String {
+        let Some(first) = places.first() else { return String::new() };
+        let has_error = places.iter().any(|place| self.verdict.problems[*place].is_error);
+        let more = if places.len() < self.verdict.problems.len() { "more " } else { "" };
+        let kind = format!("{more}{}", if has_error { "problem" } else { "warning" });
+        let how = match self.repeat {
+            ReplayHint::ByNumber => format!("to see one, give `replay` its number, as in `replay {}`", first + 1),
+            ReplayHint::BySeed => "to see one, give `replay` its test and seed".to_owned(),
+        };
+        let rows = String::from_iter(places.iter().map(|place| self.row(*place)));
+        format!("{}; {how}:\n{rows}", count(places.len() as u64, &kind))
     }
-    let kind = if others.iter().any(|other| other.is_error) { "more problem" } else { "more warning" };
-    let how = match repeat {
-        ReplayHint::ByNumber => format!("to see one, give `replay` its number, as in `replay {}`", first + 1),
-        ReplayHint::BySeed => "to see one, give `replay` its test and seed".to_owned(),
-    };
-    let rows: String = (first..verdict.problems.len()).map(|place| row_of(verdict, place, repeat)).collect();
-    format!("{}; {how}:\n{rows}", count(others.len() as u64, kind))
 }

@@ -4,7 +4,9 @@
 //!
 //! | file | content |
 //! |---|---|
-//! | `terminal` | a campaign on the terminal |
+//! | `event`, `notice` | what a campaign tells the reporter |
+//! | `terminal` | the reporter |
+//! | `console` | writes to stderr |
 //! | `checklist`, `progress` | the results of `raftlab check` as they come, and how far it is |
 //! | `summary` | the summary with which `test`, `check` and `gate` end |
 //! | `watch` | the screen of `raftlab watch` |
@@ -15,9 +17,9 @@
 //! | `lines`, `wrap` | the lines of a description, and the width of a terminal |
 //! | `list` | one row for each problem, with its number |
 //! | `prints` | what a solution has printed |
-//! | `problems` | the mistakes of a campaign, in the order in which to fix them |
+//! | `problems` | what a problem adds to the description of its finding |
 //! | `failure` | single runs and broken rules |
-//! | `fixes` | what has changed since the last campaign |
+//! | `fixes` | the four answers about a fix |
 //! | `experiment` | a failed test with the reference Raft |
 //! | `limits` | the handout's two limits, and the rules that were not checked |
 //! | `blindness` | where the rules were blind |
@@ -43,6 +45,7 @@ pub(crate) mod coverage;
 pub(crate) mod debugger;
 pub(crate) mod description;
 mod diagram;
+mod event;
 mod experiment;
 mod explanation;
 pub(crate) mod failure;
@@ -56,6 +59,7 @@ pub(crate) mod input;
 mod limits;
 mod lines;
 pub(crate) mod list;
+mod notice;
 mod pairs;
 pub(crate) mod plain;
 mod prints;
@@ -76,14 +80,14 @@ mod view;
 pub(crate) mod watch;
 mod wrap;
 
-pub(crate) use comparison::{comparison_parts, comparison_text, remarks_text};
+pub(crate) use comparison::comparison_text;
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) use diagram::drawing::drawing_of;
 pub(crate) use diagram::{Diagram, DiagramSink, StepCode};
+pub(crate) use event::ReportEvent;
 pub(crate) use experiment::{experiment_line, experiment_text};
-pub(crate) use failure::{failure_block, failure_line};
+pub(crate) use failure::failure_title;
 pub(crate) use fields::FieldsSink;
-pub(crate) use fixes::{first_names, fixes_text, folded_lines, repetition_line, settled_line, unchanged_lines};
 pub(crate) use formats::github::annotations;
 pub(crate) use formats::json::JsonLinesWriter;
 pub(crate) use formats::junit::junit;
@@ -91,19 +95,19 @@ pub(crate) use formats::markdown::markdown;
 pub(crate) use headline::full_name;
 pub(crate) use html::{html, shown_problems};
 pub(crate) use input::ReportInput;
+pub(crate) use notice::Notice;
 pub(crate) use plain::{link, without_commands};
 pub(crate) use prints::LastPrints;
-pub(crate) use problems::{first_text, run_text, vet_text};
+pub(crate) use problems::{EXPLAINED, ProblemPage, vet_text};
 pub(crate) use replay::{ReplayCommand, TYPED_PROGRAM, program as typed_program, quoted};
 pub(crate) use scenario::{ShrinkOrigin, fewer_faults_file, scenario_file, scenario_name};
 pub(crate) use suggested_query::SuggestedQuery;
 pub(crate) use summary::gate::{GateChanges, suspicion_line};
 pub(crate) use summary::next::{NextGate, NextSteps};
 pub(crate) use summary::parts::PartsOutline;
-pub(crate) use summary::problem::{EarlyProblem, ProblemPage};
 pub(crate) use summary::results::SummaryResults;
-pub(crate) use summary::screen::{Heading, Summary};
-pub(crate) use terminal::TerminalReporter;
-pub(crate) use units::{count, rough_time};
+pub(crate) use summary::screen::{Heading, NewProblem, Summary};
+pub(crate) use terminal::{TerminalReporter, Verbosity};
+pub(crate) use units::count;
 pub(crate) use view::{LineFilter, UnknownTopic, View, topics_named};
 pub(crate) use wrap::{terminal_width, wrap};

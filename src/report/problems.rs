@@ -1,4 +1,4 @@
-//! Says what to fix first: one description for each mistake of a campaign, in this order.
+//! Describes the problems of a campaign, which have more to say than a single finding.
 
 use std::collections::BTreeSet;
 
@@ -7,81 +7,128 @@ use colored::Colorize as _;
 use super::ReplayCommand;
 use super::description::{DetailLevel, FindingDescription};
 use super::failure::{frequency, some_of};
-use super::list;
-use super::list::ReplayHint;
+use super::headline::{headline, name_of_symptom, short_name};
+use super::list::{ProblemList, ReplayHint};
 use super::snippet::{other_location, snippet};
+use super::summary::parts::name_of;
 use super::units::count;
-use crate::analysis::diagnosis::{Diagnosis, Location, Problem, ProblemHarm, ProblemId, possible_bugs};
+use super::wrap::report_width;
+use crate::analysis::diagnosis::{Location, Problem, ProblemHarm, ProblemId, possible_bugs};
 use crate::analysis::explain::Explanation;
-use crate::analysis::verdict::Verdict;
-use crate::runner::{CampaignResults, Finding, FindingGroup};
+use crate::analysis::verdict::{CampaignStatus, Verdict};
+use crate::lang::source::Listing;
+use crate::runner::{CampaignResults, FindingGroup};
 use crate::tester::rules::properties;
 
-/// Maximum number of problems that are described. Each of the others gets one line.
-const DESCRIBED: usize = 3;
-
-/// Maximum number of problems that get more: a verbose report repeats their runs, and `replay` describes them.
-const EXPLAINED: usize = 5;
+/// Maximum number of problems that `replay` describes, and whose runs `--verbose` explains.
+pub(crate) const EXPLAINED: usize = 5;
 
 /// Maximum number of items in a line.
 const NAMED: usize = 4;
 
-/// Describes the first problems, and lists the others.
-pub(super) fn short_text(verdict: &Verdict<'_>, repeat: ReplayHint, replay: &ReplayCommand) -> String {
-    let Verdict { summary, problems, .. } = verdict;
-    let block = |place| describe(problems, place, summary).text(DetailLevel::Short, replay) + "\n";
-    String::from_iter((0..problems.len().min(DESCRIBED)).map(block)) + &list::others(verdict, DESCRIBED, repeat)
+/// Where problems are shown.
+pub(crate) struct ProblemPage {
+    pub(crate) width: usize,
+    listing: Listing,
 }
 
-/// Describes all mistakes in full. `explain` returns the explanation of a symptom's run, if there is one.
-pub(super) fn full_text(
-    verdict: &Verdict<'_>,
-    explain: impl Fn(&FindingGroup) -> Option<Explanation>,
-    replay: &ReplayCommand,
-) -> String {
-    let Verdict { summary, problems, .. } = verdict;
-    let mut text = String::new();
-    for (place, problem) in problems.iter().enumerate() {
-        let lead = problem.lead();
-        let explanation = if place < EXPLAINED { explain(lead) } else { None };
-        let mistakes = possible_bugs(&lead.result, &lead.finding, problem.diagnosis());
-        // A missing lock is often missing in more places.
-        let races = problem.symptoms.iter().skip(1).filter(|(symptom, _)| symptom.variable().is_some());
-        let others = races.map(|(race, _)| &race.finding).collect();
-        let short = describe(problems, place, summary);
-        text += &FindingDescription { explanation: explanation.as_ref(), mistakes, others, ..short }
-            .text(DetailLevel::Full, replay);
-        text += "\n";
+/// The report of a problem that a command shows while it goes on.
+pub(crate) struct EarlyProblem {
+    pub(crate) text: String,
+    /// The file and the line at which the report begins.
+    pub(super) place: Option<String>,
+    rule: String,
+}
+
+impl ProblemPage {
+    /// Returns the page for stderr.
+    pub(crate) fn new(listing: &Listing) -> ProblemPage {
+        ProblemPage { width: report_width(), listing: listing.clone() }
     }
-    text
-}
 
-/// Describes the most urgent mistake, while the campaign goes on.
-pub(crate) fn first_text(verdict: &Verdict<'_>, replay: &ReplayCommand) -> String {
-    let Verdict { summary, problems, .. } = verdict;
-    if problems.is_empty() {
-        return String::new();
+    pub(crate) fn with_width(self, width: usize) -> ProblemPage {
+        ProblemPage { width, ..self }
     }
-    FindingDescription { priority: None, ..describe(problems, 0, summary) }.text(DetailLevel::Short, replay)
-}
 
-/// Describes the mistakes of a single run. The one that is its outcome gets all details.
-pub(crate) fn run_text(verdict: &Verdict<'_>, explanation: Option<&Explanation>, replay: &ReplayCommand) -> String {
-    let Verdict { summary, problems, .. } = verdict;
-    let mut blocks = Vec::new();
-    for (place, problem) in problems.iter().enumerate().take(EXPLAINED) {
-        let FindingGroup { result, finding, .. } = problem.lead();
-        let mut description = FindingDescription { frequency: None, ..describe(problems, place, summary) };
-        let mut detail = DetailLevel::Short;
-        if problem.all_groups().any(|symptom| result.run.outcome.finding() == Some(&symptom.finding)) {
+    fn describe<'a>(&self, verdict: &Verdict<'a>, place: usize) -> FindingDescription<'a> {
+        let mut description = describe(&verdict.problems, place, verdict.summary);
+        description.width = self.width;
+        description.is_allowed =
+            description.is_error && verdict.allows_errors && verdict.status == CampaignStatus::Passed;
+        for location in &mut description.locations {
+            location.file = self.listing.path_from_here(&location.file).display().to_string();
+        }
+        description
+    }
+
+    /// Returns the short report of the problem at `place`.
+    pub(crate) fn problem(&self, verdict: &Verdict<'_>, place: usize, replay: &ReplayCommand) -> String {
+        let mut description = self.describe(verdict, place);
+        // The evidence has the times that matter.
+        description.locations.iter_mut().for_each(|location| location.at = None);
+        description.text(DetailLevel::Short, replay)
+    }
+
+    /// Describes all problems in full. The first ones can have `explanations` of their runs.
+    pub(super) fn all_problems(
+        &self,
+        verdict: &Verdict<'_>,
+        explanations: &[Option<Explanation>],
+        replay: &ReplayCommand,
+    ) -> String {
+        let mut blocks = Vec::new();
+        for (place, problem) in verdict.problems.iter().enumerate() {
+            let mut description = self.describe(verdict, place);
+            description.explanation = explanations.get(place).and_then(Option::as_ref);
+            description.mistakes = possible_bugs(description.result, description.finding, description.diagnosis);
+            // A missing lock is often missing in more places.
+            let races = problem.symptoms.iter().skip(1).filter(|(symptom, _)| symptom.variable().is_some());
+            description.others = races.map(|(race, _)| &race.finding).collect();
+            blocks.push(description.text(DetailLevel::Full, replay));
+        }
+        blocks.join("\n")
+    }
+
+    /// Describes the problems of a single run. The one that is its outcome gets all details.
+    pub(crate) fn run(
+        &self,
+        verdict: &Verdict<'_>,
+        explanation: Option<&Explanation>,
+        replay: &ReplayCommand,
+    ) -> String {
+        let mut blocks = Vec::new();
+        for (place, problem) in verdict.problems.iter().enumerate().take(EXPLAINED) {
+            let mut description = self.describe(verdict, place);
+            let outcome = description.result.run.outcome.finding();
+            if !problem.all_groups().any(|symptom| outcome == Some(&symptom.finding)) {
+                blocks.push(self.problem(verdict, place, replay));
+                continue;
+            }
             description.others = problem.all_groups().skip(1).map(|symptom| &symptom.finding).collect();
             description.explanation = explanation;
-            description.mistakes = possible_bugs(result, finding, problem.diagnosis());
-            detail = DetailLevel::Full;
+            description.mistakes = possible_bugs(description.result, description.finding, description.diagnosis);
+            blocks.push(description.text(DetailLevel::Run, replay));
         }
-        blocks.push(description.text(detail, replay));
+        let list = ProblemList { page: self, verdict, repeat: ReplayHint::BySeed };
+        blocks.join("\n") + &list.titled(&Vec::from_iter(EXPLAINED..verdict.problems.len()))
     }
-    blocks.join("\n") + &list::others(verdict, EXPLAINED, ReplayHint::BySeed)
+
+    pub(crate) fn early_problem(&self, verdict: &Verdict<'_>, replay: &ReplayCommand) -> Option<EarlyProblem> {
+        let first = verdict.problems.first()?;
+        let (text, place) = (self.problem(verdict, 0, replay), self.place_of(first));
+        Some(EarlyProblem { text, place, rule: first.lead().finding.rule.clone() })
+    }
+
+    /// Returns whether an early report has shown the same rule at the same line.
+    pub(super) fn has_shown(&self, early: &EarlyProblem, problem: &Problem<'_>) -> bool {
+        self.place_of(problem) == early.place && problem.lead().finding.rule == early.rule
+    }
+
+    /// Returns the file and the line at which the report of a problem begins.
+    pub(super) fn place_of(&self, problem: &Problem<'_>) -> Option<String> {
+        let first = problem.locations().first()?;
+        Some(format!("{}:{}", self.listing.path_from_here(&first.file).display(), first.line))
+    }
 }
 
 pub(crate) fn describe<'a>(
@@ -101,6 +148,7 @@ pub(crate) fn describe<'a>(
         fails: (!failed.is_empty()).then(|| some_of(failed, NAMED)),
         also: also(problem),
         is_error: problem.is_error,
+        effect: Some(effect(problem, summary)),
         options: problem
             .lead()
             .telling_options()
@@ -108,6 +156,38 @@ pub(crate) fn describe<'a>(
         leads_to: (!consequences.is_empty()).then(|| some_of(consequences, NAMED)),
         ..FindingDescription::of(result, finding, problem.diagnosis())
     }
+}
+
+/// Says what a problem does to the tests.
+fn effect(problem: &Problem<'_>, summary: &CampaignResults) -> String {
+    let FindingGroup { result, finding, .. } = problem.lead();
+    // One mistake can have several symptoms. Only one that a failing run had may be named beside its test.
+    let failing = problem.symptoms.iter().find_map(|&(symptom, diagnosis)| {
+        let own = symptom.failed_tests.get(&summary.index_of(&symptom.result));
+        Some((own.or(symptom.failed_tests.first())?, name_of_symptom(symptom, diagnosis)))
+    });
+    let (mut effect, name, tests) = match failing {
+        Some((test, name)) => {
+            (format!("This fails {}", name_of(&summary.tests[*test].test)), name, problem.failed_tests().len())
+        }
+        None => (format!("Seen in {}", name_of(&result.test)), short_name(problem), problem.runs().len()),
+    };
+    if tests > 1 {
+        effect += &format!(" and {}", count(tests as u64 - 1, "other test"));
+    }
+    if problem.is_only_of_challenges(summary) {
+        effect += ", which the course calls optional";
+    }
+    if name != headline(finding, problem.diagnosis(), &result.wording.terms) {
+        effect += &format!(": {name}");
+    }
+    effect += match problem.harm() {
+        ProblemHarm::SeenByClient => ". A client saw this.",
+        ProblemHarm::LosesData => ". This can lose data.",
+        ProblemHarm::AgainstHandout => ". The lab handout forbids this.",
+        _ => ".",
+    };
+    effect
 }
 
 /// Says why a mistake has its place in the order.
@@ -162,11 +242,8 @@ fn rules_of<'a>(symptoms: impl Iterator<Item = &'a FindingGroup>, problem: &Prob
 }
 
 /// Names a mistake without its line, which can move: the rule, the variable of a race, and the function.
-pub(super) fn name(problem: &Problem<'_>) -> String {
-    name_with_function(&problem.lead().finding, problem.diagnosis())
-}
-
-pub(super) fn name_with_function(finding: &Finding, diagnosis: &Diagnosis) -> String {
+fn name(problem: &Problem<'_>) -> String {
+    let (finding, diagnosis) = (&problem.lead().finding, problem.diagnosis());
     let variable = finding.variable().map(|variable| format!(" on {variable}"));
     let first = diagnosis.locations.first().map(|first| &*first.function).filter(|function| !function.is_empty());
     let function = ProblemId::with(finding, diagnosis).functions().next().or(first);
@@ -188,5 +265,10 @@ pub(super) fn line(problem: &Problem<'_>, summary: &CampaignResults) -> String {
 pub(crate) fn vet_text(remarks: &[Location]) -> String {
     let Some((first, others)) = remarks.split_first() else { return String::new() };
     let others: String = others.iter().map(|other| other_location(other, first)).collect();
-    format!("{} {}\n{}{others}\n", "WARNING".yellow().bold(), "go vet".bold(), snippet(first).concat())
+    format!(
+        "{} {}\n{}{others}\n",
+        "warning:".yellow().bold(),
+        "`go vet` finds suspicious code".bold(),
+        snippet(first, report_width())
+    )
 }

@@ -1,4 +1,4 @@
-//! The row of a test in the summary, as text. Metrics are means per run. `terminal`, `markdown` and `html` choose the
+//! The row of a test in the summary, as text. Metrics are means per run. `summary/table`, `markdown` and `html` choose the
 //! columns that they show.
 
 use super::totals::bound;

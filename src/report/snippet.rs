@@ -9,18 +9,12 @@ use crate::analysis::diagnosis::Location;
 /// Longer lines of source are cut.
 const WIDTH: usize = 140;
 
-/// Formats a location in two parts: its position, and its source with what it has done.
-pub(super) fn snippet(location: &Location) -> [String; 2] {
-    let source = if location.is_wrong { underlined(location, WIDTH + location.says.len()) } else { plain(location) };
-    [format!("  {} {}\n", "-->".blue().bold(), position(location)), source]
-}
-
-/// Like [`snippet`], within a width. What the line has done goes below it, unless there is room beside it.
-pub(super) fn narrow_snippet(location: &Location, width: usize) -> String {
+/// Formats a position and its source. What the line has done goes below it, unless there is room beside it.
+pub(super) fn snippet(location: &Location, width: usize) -> String {
     let head = format!("  {} {}\n", "-->".blue().bold(), position(location));
     let indent = location.line.to_string().len() + "   = ".len();
     if !location.is_wrong {
-        let code = code_line(location, width.saturating_sub(indent + "    …".chars().count()));
+        let code = code_line(location, width.saturating_sub(indent + "    …".chars().count()).min(WIDTH));
         return head + &code + &wrap(&remark(location), width, indent);
     }
     let whole = underlined(location, WIDTH + location.says.len());
@@ -43,10 +37,6 @@ pub(super) fn position(location: &Location) -> String {
     let function = (!location.function.is_empty()).then(|| format!(", in {}", location.function));
     let at = location.at.map(|at| format!(", at {at}"));
     location.location() + &function.unwrap_or_default() + &at.unwrap_or_default()
-}
-
-fn plain(location: &Location) -> String {
-    code_line(location, WIDTH) + &remark(location)
 }
 
 fn code_line(Location { line, text, .. }: &Location, longest: usize) -> String {

@@ -5,7 +5,7 @@ use std::io::{self, IsTerminal as _, Write as _};
 use colored::Colorize as _;
 use serde::{Deserialize, Serialize};
 
-use super::fixes::settled_line;
+use super::fixes::answer_line;
 use super::headline::full_name;
 use super::plain::plain;
 use super::totals::RUNS_FOR_A_RATE;
@@ -30,13 +30,10 @@ impl WatchStatus {
     pub(crate) fn answer(&mut self, changed: &ChangedProblem, terms: &Vocabulary) {
         let name = full_name(&changed.name, terms);
         let line = match changed.change {
-            Some(ProblemChange::Fixed { runs }) => {
-                Some(format!("{} {name}: not in {}", "FIXED".green().bold(), count(runs, "fresh run")))
-            }
             // The report of a failure needs the room.
             Some(ProblemChange::New) => None,
             Some(ProblemChange::StillThere) if !changed.is_edited => None,
-            _ => settled_line(changed, terms),
+            _ => answer_line(changed, terms),
         };
         self.answers.retain(|(other, _)| *other != name);
         self.answers.extend(line.map(|line| (name, line)));
@@ -80,7 +77,7 @@ impl WatchActivity {
             WatchActivity::Broken => "waiting for the next save".red().to_string(),
             WatchActivity::Repeating(name) => format!("repeating: {name}"),
             WatchActivity::Confirming { name, passed, needed } => {
-                format!("may be fixed: {name}; {passed} of {needed} fresh runs have passed")
+                format!("Not confirmed yet: {name} ({passed} of the {needed} new runs that confirm a fix)")
             }
             WatchActivity::Searching { passed, fewest } => {
                 let bound = failure_rate_upper_95(0, *fewest).filter(|_| *fewest >= RUNS_FOR_A_RATE).map_or_else(

@@ -6,13 +6,25 @@ use textwrap::{Options, WordSplitter};
 const USUAL: usize = 80;
 const NARROWEST: usize = 40;
 
+/// A width that no sentence reaches.
+pub(super) const UNWRAPPED: usize = 100_000;
+
 /// Stands for a space at which no line may end.
 const TIE: &str = "\u{a0}";
 
 /// Returns the number of columns of stderr.
 pub(crate) fn terminal_width() -> usize {
+    known_width().unwrap_or(USUAL)
+}
+
+/// Returns the width for the report of a problem. A log keeps each sentence in one line, so that a search finds it.
+pub(crate) fn report_width() -> usize {
+    known_width().unwrap_or(UNWRAPPED)
+}
+
+fn known_width() -> Option<usize> {
     let measured = terminal_size::terminal_size_of(std::io::stderr()).map(|(width, _)| usize::from(width.0));
-    measured.or_else(|| std::env::var("COLUMNS").ok()?.parse().ok()).unwrap_or(USUAL).max(NARROWEST)
+    Some(measured.or_else(|| std::env::var("COLUMNS").ok()?.parse().ok())?.max(NARROWEST))
 }
 
 /// Breaks a line between words, and indents its further rows. A command in backticks stays whole, so that it can be copied.

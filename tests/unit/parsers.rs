@@ -5,7 +5,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use crate::analysis::verdict::Verdict;
-use crate::report::{LineFilter, ReplayCommand, View, run_text};
+use crate::lang::source::Listing;
+use crate::report::{LineFilter, ProblemPage, ReplayCommand, View};
 use crate::runner::{CampaignResults, RunRecord, failure_in};
 use crate::tester::lab::{Edition, Lab, Wording};
 use crate::tester::scenario::{StepLimits, Steps};
@@ -60,7 +61,11 @@ pub fn results(bytes: &[u8]) -> bool {
     // Sums can overflow.
     summary.add(&result);
     summary.add(&result);
-    run_text(&Verdict::of_runs(&summary.into()), None, &ReplayCommand::new("raftlab", &[]));
+    ProblemPage::new(&Listing::default()).run(
+        &Verdict::of_runs(&summary.into()),
+        None,
+        &ReplayCommand::new("raftlab", &[]),
+    );
     true
 }
 

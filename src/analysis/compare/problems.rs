@@ -1,5 +1,6 @@
 //! Decides for each problem whether it is new, for a gate that allows those of its baseline.
 
+use crate::analysis::diagnosis::title_of;
 use std::collections::BTreeSet;
 
 use super::baseline::Baseline;
@@ -245,14 +246,18 @@ impl<'a> ProblemJudge<'a> {
         }
     }
 
+    fn title(&self) -> String {
+        title_of(self.problem).unwrap_or_else(|| self.problem.to_owned())
+    }
+
     fn remark_on_further_runs(&mut self, tests: &[&TestOutcomes<'_>]) {
         let played: u64 = tests.iter().map(|test| test.further_old_runs()).sum();
         if played > 0 {
-            let ProblemJudge { problem, old_name, .. } = self;
+            let (problem, old_name) = (self.title(), self.old_name);
             let of = if let [only] = tests { only.test.path() } else { "its tests".to_owned() };
             self.judgements
                 .remarks
-                .push(format!("{old_name} does not show `{problem}` in {played} further runs of {of}"));
+                .push(format!("{old_name} does not show \u{201c}{problem}\u{201d} in {played} further runs of {of}"));
         }
     }
 
@@ -260,11 +265,11 @@ impl<'a> ProblemJudge<'a> {
         let runs = tests.iter().flat_map(|test| test.old.values().map(|run| (&test.test, run)));
         let first = runs.filter(|(_, run)| self.is_in(run)).min_by_key(|(_, run)| run.is_further);
         if let Some((test, ComparedRun { run, is_further: true, .. })) = first {
-            let ProblemJudge { problem, old_name, .. } = self;
+            let (problem, old_name) = (self.title(), self.old_name);
             let (iteration, path) = (run.iteration, test.path());
-            self.judgements
-                .remarks
-                .push(format!("`{problem}` is not new: {old_name} has it in iteration {iteration} of {path}"));
+            self.judgements.remarks.push(format!(
+                "\u{201c}{problem}\u{201d} is not new: {old_name} has it in iteration {iteration} of {path}"
+            ));
         }
     }
 }

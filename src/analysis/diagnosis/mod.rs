@@ -26,6 +26,7 @@
 //! | `underline` | Decides whether a line has made a wrong value |
 //! | `services/` | Calls that do not return, and wrong results |
 //! | `hints` | The known mistakes that belong to a diagnosis |
+//! | `titles` | Plain words for the names of rules and checks |
 //! | `problems` | The problems of a campaign, in the order in which to fix them |
 
 mod cause;
@@ -55,6 +56,7 @@ mod stored;
 mod tasks;
 #[cfg(test)]
 mod tests;
+mod titles;
 mod tracer;
 mod underline;
 mod unwritten;
@@ -73,3 +75,4 @@ pub(crate) use replay::run_with_statements;
 pub(crate) use results::DiagnosedResults;
 pub(crate) use step_checker::step_checker;
 pub(crate) use stored::{Diagnoses, Diagnosis, SearchEnd};
+pub(crate) use titles::{sentence_of, title_of, title_of_ending};

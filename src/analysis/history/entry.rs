@@ -92,6 +92,9 @@ pub(crate) struct HistoryEntry {
     /// All edits since it was last seen. None if they are unknown, and once it is closed.
     #[serde(default)]
     pub(super) edits: Option<Vec<EditHashes>>,
+    /// Whether its reported run has lacked it at any time since it was last seen. The evidence for a fix can be discarded.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) has_passed_once: bool,
 }
 
 impl HistoryEntry {
@@ -113,6 +116,7 @@ impl HistoryEntry {
             postponed: None,
             possible_moves: Vec::new(),
             edits: None,
+            has_passed_once: false,
             name,
         }
     }
@@ -177,6 +181,7 @@ impl HistoryEntry {
     pub(crate) fn note_seen(&mut self, code: &CodeVersion, test: &str) {
         self.state = ProblemState::Open;
         self.postponed = None;
+        self.has_passed_once = false;
         self.begin_evidence(code);
         // A baseline must not allow what only an earlier program has had.
         if !self.programs.is_empty() && !self.is_in(code) {

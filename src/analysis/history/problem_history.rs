@@ -102,15 +102,15 @@ impl ProblemHistory {
     pub(crate) fn add_campaign(
         &mut self,
         summary: &DiagnosedResults,
+        problems: &[Problem<'_>],
         code: &CodeVersion,
         checks: EnabledChecks,
     ) -> Vec<Option<u64>> {
-        let problems = summary.problems();
         self.follow_edits(code);
-        self.follow_findings(&problems);
+        self.follow_findings(problems);
         let mut ids = Vec::new();
         for problem in problems {
-            ids.push(self.add_problem(&problem, summary, code, &ids));
+            ids.push(self.add_problem(problem, summary, code, &ids));
         }
         self.add_runs(summary, code, checks);
         self.problems.order_by_key(|entry| ids.iter().position(|id| *id == Some(entry.id)).unwrap_or(usize::MAX));

@@ -85,7 +85,7 @@ impl Campaign {
             summary.add(&result);
             tracker.add(&result);
         }
-        let (after, changes) = tracker.conclude(&summary, &code, true, &|_, _| ());
+        let (after, changes) = tracker.conclude(&summary, &summary.problems(), &code, true, &|_, _| ());
         *record =
             serde_json::from_str(&serde_json::to_string(&after).expect("it can be written")).expect("it can be read");
         assert_eq!(*record, after);
@@ -306,7 +306,7 @@ fn known_problem_that_ctrl_c_leaves_undiagnosed_stays_one_problem() {
     let failure = edited.result(7, true);
     summary.add(&failure);
     tracker.add(&failure);
-    let (record, changes) = tracker.conclude(&summary, &tracker.code().clone(), false, &|_, _| ());
+    let (record, changes) = tracker.conclude(&summary, &summary.problems(), &tracker.code().clone(), false, &|_, _| ());
     assert_eq!((open(&record), changes.current.len(), changes.earlier.len()), (1, 1, 0));
     assert_eq!(record.entries_behind_undiagnosed(&summary.problems(), &summary), [record.problems[0].id]);
 }

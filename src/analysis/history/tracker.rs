@@ -241,9 +241,8 @@ impl ProblemTracker {
     }
 
     /// Notes which problems some runs with their diagnoses have shown.
-    pub(crate) fn recognise(&mut self, summary: &DiagnosedResults) {
-        let problems = summary.problems();
-        self.record.follow_findings(&problems);
+    pub(crate) fn recognise(&mut self, problems: &[Problem<'_>]) {
+        self.record.follow_findings(problems);
         for (entry, tally) in self.record.problems.iter_mut().zip(&mut self.tallies) {
             let own = problems.iter().find(|problem| entry.is_shown_by(problem)).map(Problem::lead);
             // Many mistakes can lead to one symptom, so a consequence does not bring a fixed problem back.
@@ -357,6 +356,7 @@ impl ProblemTracker {
     pub(crate) fn settle(&mut self, place: usize, has_spent_budget: bool) -> ChangedProblem {
         let changed = self.changed(place);
         let entry = &mut self.record.problems[place];
+        entry.has_passed_once |= entry.has_passed_again();
         match changed.change {
             Some(ProblemChange::Fixed { .. }) => {
                 entry.state = if changed.is_edited { ProblemState::FixedInPlace } else { ProblemState::FixedElsewhere };
@@ -384,7 +384,7 @@ impl ProblemTracker {
             name: entry.name.clone(),
             change: self.change(place),
             is_edited: before.is_edited(&self.code),
-            has_passed_before: before.has_passed_again(),
+            has_passed_before: before.has_passed_once || before.has_passed_again(),
             test: entry.reported().test.clone(),
         }
     }
@@ -394,20 +394,20 @@ impl ProblemTracker {
     pub(crate) fn conclude(
         &mut self,
         summary: &DiagnosedResults,
+        problems: &[Problem<'_>],
         code: &CodeVersion,
         is_complete: bool,
         verify: &dyn Fn(&mut ProblemTracker, usize),
     ) -> (ProblemHistory, HistoryChanges) {
-        self.recognise(summary);
+        self.recognise(problems);
         let mut settled: Vec<(u64, ChangedProblem)> = Vec::new();
         for place in 0..self.tallies.len() {
             verify(self, place);
             settled.push((self.entry(place).id, self.settle(place, false)));
         }
         let mut record = self.record.clone();
-        let ids = record.add_campaign(summary, code, self.checks);
+        let ids = record.add_campaign(summary, problems, code, self.checks);
         let mut changes = HistoryChanges::default();
-        let problems = summary.problems();
         for (problem, id) in problems.iter().zip(ids) {
             let mut changed = match settled.iter().position(|(own, _)| Some(*own) == id) {
                 Some(place) => settled.remove(place).1,
@@ -421,7 +421,7 @@ impl ProblemTracker {
             }
             changes.current.push(changed);
         }
-        let repeated = record.entries_behind_undiagnosed(&problems, summary);
+        let repeated = record.entries_behind_undiagnosed(problems, summary);
         for (id, changed) in settled {
             let is_listed = changed.change == Some(ProblemChange::Hidden) && repeated.contains(&id);
             if changed.change.is_some() && !is_listed && record.problems.iter().any(|entry| entry.id == id) {

@@ -8,7 +8,6 @@ use std::ffi::OsString;
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use super::version;
-use crate::commands::campaign::args::TestArgs;
 use crate::commands::check::args::CheckArgs;
 use crate::commands::clean::args::CleanArgs;
 use crate::commands::colour::ColorChoice;
@@ -25,6 +24,7 @@ use crate::commands::replay::args::ReplayArgs;
 use crate::commands::report::args::ReportArgs;
 use crate::commands::show::args::ShowArgs;
 use crate::commands::shrink::args::ShrinkArgs;
+use crate::commands::test::args::TestArgs;
 use crate::commands::view::args::DiagramArgs;
 use crate::commands::watch::args::WatchArgs;
 use crate::grade::args::GradeArgs;

@@ -1,13 +1,15 @@
-//! The arguments of `raftlab test`. `check` and `gate` share most of them.
+//! The groups of options from which `test`, `check` and `gate` make their arguments.
 
 use std::path::PathBuf;
 
-use clap::ValueEnum;
+use clap::{Parser, ValueEnum};
 
+use crate::project::error::CommandError;
 use crate::project::options::{
-    BaselineArgs, LabArgs, MessageFormat, PartitionOption, ReportOptions, RulesArgs, SeedChoice, SolutionArgs,
-    parse_jobs, parse_partition, parse_positive, parse_seed, parse_size,
+    LabArgs, MessageFormat, PartitionOption, ReportOptions, RulesArgs, SeedChoice, SolutionArgs, parse_jobs,
+    parse_partition, parse_positive, parse_seed, parse_size,
 };
+use crate::runner::StoredCampaign;
 
 // The arguments that `test`, `check` and `gate` share. A doc comment would become the help of these commands.
 #[derive(clap::Args)]
@@ -71,7 +73,7 @@ pub(crate) struct CampaignArgs {
 
     /// List the Go code that no run reached, and write a profile for `go tool cover`. The default file is cover.out.
     #[arg(long, value_name = "FILE", num_args = 0..=1, require_equals = true, default_missing_value = crate::project::dirs::runs::COVERAGE)]
-    #[arg(conflicts_with = "resume", overrides_with = "coverage", help_heading = "Traces and results")]
+    #[arg(overrides_with = "coverage", help_heading = "Traces and results")]
     pub(crate) coverage: Option<PathBuf>,
 
     /// Which runs write a trace.
@@ -90,15 +92,6 @@ pub(crate) struct CampaignArgs {
     #[arg(long, value_name = "DIR", help_heading = "Traces and results")]
     pub(crate) out: Option<PathBuf>,
 
-    /// Continue the campaign in --out, or start it if there is none.
-    #[arg(long, requires = "out", help_heading = "Traces and results")]
-    pub(crate) resume: bool,
-
-    /// Run only this machine's share of the runs, for example slice:2/8. `raftlab merge` combines the results. `auto` reads the slice from
-    /// the variables of Slurm, Kubernetes or the CI system.
-    #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition, help_heading = "Traces and results")]
-    pub(crate) partition: Option<PartitionOption>,
-
     #[command(flatten, next_help_heading = "Reports")]
     pub(crate) reports: ReportOptions,
 
@@ -106,20 +99,21 @@ pub(crate) struct CampaignArgs {
     pub(crate) output: OutputArgs,
 }
 
-#[derive(clap::Args)]
-pub(crate) struct TestArgs {
-    #[command(flatten)]
-    pub(crate) campaign: CampaignArgs,
+// For the commands that know their runs in advance, and so can split them.
+#[derive(clap::Args, Default)]
+pub(crate) struct SplitArgs {
+    /// Continue the campaign in --out, or start it if there is none.
+    #[arg(long, requires = "out", conflicts_with = "coverage", help_heading = "Traces and results")]
+    pub(crate) resume: bool,
 
-    /// First rerun the runs that failed in the last campaign, or in the campaign in DIR. If they all pass, continue with the
-    /// other runs. Tests, iterations and options come from that campaign unless you change them.
-    #[arg(long, value_name = "DIR", num_args = 0..=1, require_equals = true, conflicts_with = "resume", help_heading = "Tests and runs")]
-    pub(crate) failed: Option<Option<PathBuf>>,
+    /// Run only this machine's share of the runs, for example slice:2/8. `raftlab merge` combines the results. `auto` reads the slice from
+    /// the variables of Slurm, Kubernetes or the CI system.
+    #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition, help_heading = "Traces and results")]
+    pub(crate) partition: Option<PartitionOption>,
+}
 
-    /// Only rerun the tests of earlier problems, until each problem reappears or is confirmed as fixed.
-    #[arg(long, hide = true, help_heading = "Tests and runs")]
-    pub(crate) confirm: bool,
-
+#[derive(clap::Args, Default)]
+pub(crate) struct StopArgs {
     /// Stop after the first failure.
     #[arg(long, conflicts_with = "max_fail", help_heading = "When to stop")]
     pub(crate) fail_fast: bool,
@@ -128,25 +122,9 @@ pub(crate) struct TestArgs {
     #[arg(long, value_name = "N", value_parser = parse_positive::<u64>, help_heading = "When to stop")]
     pub(crate) max_fail: Option<u64>,
 
-    /// Run tests until one fails, or until --max-fail is reached. Runs that failed before come first, then quick tests that
-    /// often find bugs.
-    #[arg(long, conflicts_with = "fail_fast", help_heading = "When to stop")]
-    pub(crate) until_failure: bool,
-
-    /// Run until an error appears that `raftlab problems` does not already list.
-    #[arg(
-        long,
-        conflicts_with_all = ["fail_fast", "max_fail", "until_failure", "failed", "verdict_only"],
-        help_heading = "When to stop"
-    )]
-    pub(crate) until_new: bool,
-
     /// Start no new runs after this time, for example 10m. The most promising runs come first, as with --until-failure.
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, help_heading = "When to stop")]
     pub(crate) time_budget: Option<std::time::Duration>,
-
-    #[command(flatten, next_help_heading = "Baseline")]
-    pub(crate) baseline: BaselineArgs,
 }
 
 impl CampaignArgs {
@@ -154,19 +132,15 @@ impl CampaignArgs {
     pub(crate) fn names_no_tests(&self) -> bool {
         self.names.is_empty() && self.filter.is_none() && self.lab.labs.is_empty()
     }
-}
 
-impl TestArgs {
-    /// Returns the arguments of a plain `raftlab test`.
-    pub(crate) fn defaults() -> TestArgs {
-        use clap::Parser;
-
+    /// Returns the arguments of a command without any.
+    pub(crate) fn defaults() -> CampaignArgs {
         #[derive(Parser)]
         struct Defaults {
             #[command(flatten)]
-            test: TestArgs,
+            campaign: CampaignArgs,
         }
-        Defaults::parse_from(["raftlab"]).test
+        Defaults::parse_from(["raftlab"]).campaign
     }
 }
 
@@ -204,4 +178,28 @@ pub(crate) enum KeptTraces {
     Failed,
     /// No run.
     None,
+}
+
+/// Parses the options that a campaign has stored about its implementation, labs and rules.
+#[derive(clap::Parser)]
+pub(in crate::commands) struct StoredOptions {
+    #[command(flatten)]
+    pub(in crate::commands) solution: SolutionArgs,
+
+    #[command(flatten)]
+    pub(in crate::commands) lab: LabArgs,
+
+    #[command(flatten)]
+    pub(in crate::commands) rules: RulesArgs,
+}
+
+impl StoredOptions {
+    pub(in crate::commands) fn of(
+        StoredCampaign { folder, manifest }: &StoredCampaign,
+    ) -> Result<StoredOptions, CommandError> {
+        StoredOptions::try_parse_from([&"raftlab".to_owned()].into_iter().chain(&manifest.options)).map_err(|_| {
+            let (folder, options) = (folder.display(), manifest.options.join(" "));
+            CommandError::usage(format!("cannot repeat the campaign in {folder}: its options were {options}"))
+        })
+    }
 }

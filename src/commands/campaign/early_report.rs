@@ -1,20 +1,15 @@
 //! Explains failures while a campaign goes on, so that nobody waits for its end, and Ctrl-C loses no line.
 
-use std::time::Duration;
-
 use crate::analysis::diagnosis::{DiagnosedResults, Diagnoses, origins};
 use crate::analysis::verdict::Verdict;
 use crate::commands::campaign::locate::{EarlyLines, diagnose};
 use crate::commands::campaign::steps::Campaign;
-use crate::report::{EarlyProblem, ProblemPage, TerminalReporter, first_text, terminal_width};
+use crate::report::{ProblemPage, ReportEvent};
 use crate::runner::{CampaignResults, RunResult};
 use crate::sim::base::Seed;
 
 /// Number of seconds that a user can wait for the explanation of a failure.
 const SOON: f64 = 3.0;
-
-/// A check that ends within this time only explains its failure on the summary.
-const SHORT_CHECK: Duration = Duration::from_secs(8);
 
 pub(in crate::commands) struct EarlyReport<'a> {
     campaign: &'a Campaign,
@@ -26,8 +21,6 @@ pub(in crate::commands) struct EarlyReport<'a> {
     /// The run that a check has last diagnosed for its most urgent error, and whether it has described that.
     leading: Option<Seed>,
     is_described: bool,
-    /// That description, until it is clear that the summary will not repeat it in a moment.
-    pending: Option<EarlyProblem>,
 }
 
 impl<'a> EarlyReport<'a> {
@@ -36,19 +29,11 @@ impl<'a> EarlyReport<'a> {
         let shows_error = plan.is_followed()
             && !plan.output.allows_known()
             && !plan.schedule.until_new
-            && !plan.output.quiet
-            && !plan.output.verbose;
+            && plan.output.verbosity.shows_progress
+            && !plan.output.verbosity.is_verbose;
         let shows_failed_test = shows_error && plan.output.has_summary();
         let lines = EarlyLines::default();
-        EarlyReport {
-            campaign,
-            lines,
-            shows_error,
-            shows_failed_test,
-            leading: None,
-            is_described: false,
-            pending: None,
-        }
+        EarlyReport { campaign, lines, shows_error, shows_failed_test, leading: None, is_described: false }
     }
 
     /// Without this, lines are only searched at the end.
@@ -57,29 +42,22 @@ impl<'a> EarlyReport<'a> {
     }
 
     /// Locates all symptoms that are new in the summary. Returns whether there are any.
-    pub(in crate::commands) fn locate_all(&mut self, reporter: &TerminalReporter, summary: &CampaignResults) -> bool {
+    pub(in crate::commands) fn locate_all(&mut self, summary: &CampaignResults) -> bool {
         let Campaign { plan, interrupted, .. } = self.campaign;
-        self.is_on() && reporter.explaining(|| self.lines.add(plan, summary, interrupted))
+        self.is_on() && plan.reporter.explaining(|| self.lines.add(plan, summary, interrupted))
     }
 
     /// Describes a run of `raftlab test`, if it is the first that has failed.
-    pub(in crate::commands) fn show_first_failure(
-        &mut self,
-        reporter: &TerminalReporter,
-        result: &RunResult,
-        summary: &CampaignResults,
-    ) {
+    pub(in crate::commands) fn show_first_failure(&mut self, result: &RunResult, summary: &CampaignResults) {
         let is_first = self.is_on() && !result.run.outcome.passed() && std::mem::take(&mut self.shows_error);
         if is_first && self.goes_on(summary) {
-            reporter.line(&first_text(
-                &Verdict::of_runs(&self.diagnose(reporter, result)),
-                &self.campaign.plan.output.replay,
-            ));
+            let single = self.diagnose(result);
+            self.describe(&single);
         }
     }
 
     /// Locates the most urgent error of a check. Describes it after the first error, and after the first failed test.
-    pub(in crate::commands) fn explain_leading(&mut self, reporter: &TerminalReporter, summary: &CampaignResults) {
+    pub(in crate::commands) fn explain_leading(&mut self, summary: &CampaignResults) {
         let undiagnosed = Diagnoses::default();
         let origins = if self.is_on() && summary.failed() > 0 { origins(summary, &undiagnosed) } else { Vec::new() };
         let Some(leading) = origins.first() else { return };
@@ -94,25 +72,25 @@ impl<'a> EarlyReport<'a> {
         if is_known && (self.is_described || !is_due) {
             return;
         }
-        let single = self.diagnose(reporter, result);
+        let single = self.diagnose(result);
         self.is_described = is_due;
         if is_due {
-            let page = ProblemPage::new(terminal_width(), &plan.solution.listing());
-            self.pending = page.early_problem(&Verdict::of_runs(&single), &plan.output.replay);
+            self.describe(&single);
         }
     }
 
-    /// Prints the description of a check's error, unless the check is short.
-    pub(in crate::commands) fn show_pending(&mut self, reporter: &mut TerminalReporter) {
-        if let Some(report) = self.pending.take_if(|_| reporter.expected_time() >= SHORT_CHECK) {
-            reporter.keep_report(report);
+    fn describe(&self, single: &DiagnosedResults) {
+        let plan = &self.campaign.plan;
+        let page = ProblemPage::new(&plan.solution.listing());
+        if let Some(report) = page.early_problem(&Verdict::of_runs(single), &plan.output.replay) {
+            plan.reporter.report(ReportEvent::EarlyProblem(report));
         }
     }
 
-    fn diagnose(&mut self, reporter: &TerminalReporter, result: &RunResult) -> DiagnosedResults {
+    fn diagnose(&mut self, result: &RunResult) -> DiagnosedResults {
         let Campaign { plan, interrupted, .. } = self.campaign;
         let known = std::mem::take(&mut self.lines.found);
-        let single = reporter.explaining(|| diagnose(plan, result, known, interrupted));
+        let single = plan.reporter.explaining(|| diagnose(plan, result, known, interrupted));
         self.lines.found = single.diagnoses.clone();
         single
     }

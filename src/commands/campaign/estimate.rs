@@ -2,11 +2,9 @@
 
 use std::time::Duration;
 
-use indicatif::HumanBytes;
-
 use super::plan::Plan;
 use crate::project::workers::cores;
-use crate::report::rough_time;
+use crate::report::Notice;
 use crate::runner::{CampaignResults, KeepTraces, RunResult, TestResults};
 
 /// A campaign needs no warning if it takes less time and less space than this.
@@ -35,7 +33,7 @@ impl TraceSizeForecast {
     }
 
     /// Returns the note about the runs that are left, unless they need little time and space.
-    pub(crate) fn note(&self, plan: &Plan, summary: &CampaignResults) -> Option<String> {
+    pub(crate) fn notice(&self, plan: &Plan, summary: &CampaignResults) -> Option<Notice> {
         let time = time_left(plan, summary)?;
         let of_test = |(test, &(runs, bytes)): (&TestResults, &(u64, u64))| {
             bytes.checked_div(runs).unwrap_or(0).saturating_mul(runs_left(test))
@@ -45,20 +43,8 @@ impl TraceSizeForecast {
             return None;
         }
         let traces = &plan.storage.traces;
-        let mut note = format!("At the pace of these first runs, the rest takes about {}", rough_time(time));
-        if bytes > traces.budget {
-            let (needed, budget) = (HumanBytes(bytes), HumanBytes(traces.budget));
-            note +=
-                &format!(". Its traces would need about {needed}, which is more than the --trace-budget of {budget}");
-        } else if bytes > 0 {
-            note += &format!(", and writes about {} of traces", HumanBytes(bytes));
-        }
-        note += ". Ctrl-C keeps the results so far. To finish sooner, lower -n or use `raftlab check`.";
-        if bytes >= LARGE {
-            let less = if traces.keep == KeepTraces::All && summary.failed() == 0 { "failed" } else { "none" };
-            note += &format!(" To save space, add `--traces {less}`.");
-        }
-        Some(note)
+        let fewer = if traces.keep == KeepTraces::All && summary.failed() == 0 { "failed" } else { "none" };
+        Some(Notice::Forecast { time, bytes, budget: traces.budget, fewer_traces: (bytes >= LARGE).then_some(fewer) })
     }
 }
 

@@ -10,12 +10,13 @@ use super::fixes::verify_fix;
 use super::plan::Plan;
 use crate::analysis::diagnosis::DiagnosedResults;
 use crate::analysis::history::{CodeVersion, EnabledChecks, HistoryChanges, ProblemHistory, ProblemTracker};
+use crate::analysis::verdict::Verdict;
 use crate::lang::source::UsedFiles;
 use crate::project::dirs::history::earlier_campaigns;
 use crate::project::dirs::is_locked;
 use crate::project::dirs::problems::ProblemHistoryFile;
 use crate::project::solution::Solution;
-use crate::report::console;
+use crate::report::Notice;
 use crate::runner::{CampaignManifest, LOCK, MANIFEST, StoredCampaign, campaign_files};
 use crate::tester::lab::read_text;
 
@@ -36,8 +37,6 @@ pub(crate) struct HistoryStore {
     data: usize,
     /// The campaigns whose notes can go once the problem history is stored.
     pending: Vec<PathBuf>,
-    /// The last campaign with one of the same tests, or else with any.
-    pub(crate) previous: Option<PathBuf>,
 }
 
 impl HistoryStore {
@@ -48,18 +47,18 @@ impl HistoryStore {
         let file = record_file(sources.clone(), solution.name(), solution.has_reference_raft());
         let mut code = solution.code(&plan.selection.tests);
         code.tests = digests_of_tests(manifest);
-        let read =
-            file.read(&code).inspect_err(|error| console::warning(&format!("earlier problems are unknown: {error}")));
+        let read = file
+            .read(&code)
+            .inspect_err(|error| plan.reporter.notice(Notice::UnknownHistory { error: error.to_string() }));
         let file = (is_stored && read.is_ok()).then_some(file);
         let stored = read.ok().flatten().unwrap_or_default();
-        let mut history =
-            HistoryStore { file, record: stored.clone(), stored, code, data: 0, pending: vec![], previous: None };
+        let mut history = HistoryStore { file, record: stored.clone(), stored, code, data: 0, pending: vec![] };
         history.identify_data_files(solution);
 
         // Other slices are parts of the same campaign.
         let campaigns = earlier_campaigns(&plan.storage.traces.folder, sources.as_deref(), manifest);
         let campaigns: Vec<StoredCampaign> = campaigns.filter(|other| other.manifest.slice == manifest.slice).collect();
-        history.catch_up(&campaigns, solution, manifest);
+        history.catch_up(&campaigns, plan, manifest);
         if !history.record.problems.is_empty() {
             history.read_functions(solution);
         }
@@ -82,12 +81,11 @@ impl HistoryStore {
     }
 
     /// Adds the campaigns that were killed. Without a stored record, it begins with the last ones. The newest comes first.
-    fn catch_up(&mut self, campaigns: &[StoredCampaign], solution: &dyn Solution, manifest: &CampaignManifest) {
+    fn catch_up(&mut self, campaigns: &[StoredCampaign], plan: &Plan, manifest: &CampaignManifest) {
         let shares_test = |other: &StoredCampaign| {
             other.manifest.tests.iter().any(|test| self.code.programs.contains_key(&test.info.path()))
         };
         let previous = campaigns.iter().position(shares_test).unwrap_or(0);
-        self.previous = campaigns.get(previous).map(|campaign| campaign.folder.clone());
         let last_finished = campaigns.iter().position(|campaign| !campaign.folder.join(PENDING).exists());
         for (age, campaign) in campaigns.iter().enumerate().rev() {
             let note = read_text(&campaign.folder.join(PENDING))
@@ -102,14 +100,18 @@ impl HistoryStore {
                 self.pending.push(campaign.folder.clone());
             }
             let mut code: CodeVersion = note.unwrap_or_else(|| {
-                if has_same_code(campaign, solution, manifest) { self.code.clone() } else { CodeVersion::default() }
+                if has_same_code(campaign, &*plan.solution, manifest) {
+                    self.code.clone()
+                } else {
+                    CodeVersion::default()
+                }
             });
             // Another release can give the same test another digest.
             if campaign.manifest.is_of_same_release(manifest) {
                 code.tests = digests_of_tests(&campaign.manifest);
             }
             if let Err(error) = self.add_stored(campaign, &code, is_newest) {
-                console::warning(&format!("the problems of {} are unknown: {error}", campaign.folder.display()));
+                plan.reporter.notice(Notice::UnknownCampaign { folder: campaign.folder.clone(), error });
             }
         }
     }
@@ -122,7 +124,12 @@ impl HistoryStore {
         let summary = DiagnosedResults::read(campaign).map_err(|error| error.to_string())?;
         // Release 0.1.4 has passed the open problems on to its newest campaign.
         if is_newest || campaign.manifest.mode.is_some() || summary.symptoms.all().next().is_none() {
-            self.record.add_campaign(&summary, code, EnabledChecks::of(&campaign.manifest, summary.mode));
+            self.record.add_campaign(
+                &summary,
+                &summary.problems(),
+                code,
+                EnabledChecks::of(&campaign.manifest, summary.mode),
+            );
         }
         Ok(())
     }
@@ -178,7 +185,7 @@ impl HistoryStore {
     pub(crate) fn conclude(
         &mut self,
         tracker: &mut ProblemTracker,
-        summary: &DiagnosedResults,
+        Verdict { summary, problems, .. }: &Verdict<'_>,
         plan: &Plan,
         is_complete: bool,
         is_interrupted: bool,
@@ -189,11 +196,11 @@ impl HistoryStore {
         }
         let verify =
             |tracker: &mut ProblemTracker, place| verify_fix(plan, tracker, place, &summary.diagnoses, is_interrupted);
-        let (record, changes) = tracker.conclude(summary, &self.code, is_complete, &verify);
+        let (record, changes) = tracker.conclude(summary, problems, &self.code, is_complete, &verify);
         self.record = record;
         self.record.data_files[self.data].add_all(&solution.used_files());
         if let Err(error) = self.store() {
-            console::warning(&format!("cannot store the problem history: {error}"));
+            plan.reporter.notice(Notice::HistoryNotStored { error: error.to_string() });
         }
         changes
     }

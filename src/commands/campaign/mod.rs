@@ -3,9 +3,9 @@
 //! | File | Contents |
 //! |---|---|
 //! | `args`, `resolve`, `plan` | The shared options, and the plan that they become |
-//! | `failed`, `until_new`, `thresholds` | `--failed`, `--until-new`, and the file that says how much worse a metric may become |
+//! | `until_new`, `thresholds` | `--until-new`, and the file that says how much worse a metric may become |
 //! | `steps` | Prepares a campaign, opens its directory, and finishes it |
-//! | `recorder`, `results` | Show and store each run |
+//! | `recorder`, `results` | Store each run, and pass it on to the reporter |
 //! | `estimate` | How long a campaign will take |
 //! | `locate`, `early_report` | Diagnose the findings, at the end or while the runs go on |
 //! | `executions` | Which lines some runs executed |
@@ -19,7 +19,6 @@ pub(super) mod early_report;
 pub(crate) mod estimate;
 pub(crate) mod executions;
 pub(crate) mod experiment;
-pub(crate) mod failed;
 mod fixes;
 pub(crate) mod history;
 pub(crate) mod locate;

@@ -1,12 +1,10 @@
-//! The open problems of a solution, with the numbers that `raftlab problems` shows and `raftlab replay` takes.
-//!
-//! The problems of the last campaign keep their numbers. The other ones of the record follow.
+//! The open problems of a solution: those of its last results, and the earlier ones whose fix is not confirmed.
 
 use std::path::{Path, PathBuf};
 
 use super::history::record_file;
 use crate::analysis::diagnosis::DiagnosedResults;
-use crate::analysis::history::{CodeVersion, HistoryEntry, ProblemHistory, ProblemName};
+use crate::analysis::history::{CodeVersion, HistoryEntry, ProblemHistory};
 use crate::project::cargo::find::crate_here;
 use crate::project::cargo::metadata::Crate;
 use crate::project::dirs::history::campaigns_of;
@@ -16,34 +14,12 @@ use crate::project::options::SolutionArgs;
 use crate::project::solution::{BuiltIn, Solution, find_solution};
 use crate::report::console;
 use crate::runner::StoredCampaign;
-use crate::sim::base::OrderBy as _;
 
 pub(crate) struct OpenProblems {
     pub(crate) last: Option<(StoredCampaign, DiagnosedResults)>,
-    record: ProblemHistory,
+    pub(crate) record: ProblemHistory,
     /// Whether these are the problems on the reference Raft, only because the last campaign has used that.
     pub(crate) follows_reference_raft: bool,
-}
-
-pub(crate) struct NumberedProblem {
-    pub(crate) number: usize,
-    pub(crate) name: ProblemName,
-    pub(crate) is_error: bool,
-    /// The path of the test with its reported run.
-    pub(crate) test: String,
-    pub(crate) seen: LastSeen,
-}
-
-/// When a problem has last occurred.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum LastSeen {
-    InLastResults,
-    /// In an earlier campaign, and nothing suggests that it is gone.
-    Earlier,
-    /// Before an edit. Its tests have run without it since then, but not often enough to confirm a fix.
-    BeforeEdit {
-        has_passed_again: bool,
-    },
 }
 
 /// Returns the folders of the recent campaigns of the solution around the current folder, the newest first.
@@ -85,7 +61,7 @@ impl OpenProblems {
         Ok(problems)
     }
 
-    /// Returns the open problems that the last campaign has not shown. Those that may be fixed come last.
+    /// Returns the open problems that the last campaign has not shown.
     pub(crate) fn earlier(&self) -> Vec<&HistoryEntry> {
         let mut open = Vec::from_iter(self.record.problems.iter().filter(|entry| entry.is_open()));
         if let Some((_, summary)) = &self.last {
@@ -95,33 +71,6 @@ impl OpenProblems {
                 !repeated.contains(&entry.id) && !shown.iter().any(|problem| entry.is_shown_by(problem))
             });
         }
-        open.order_by_key(|entry| self.record.has_retested(entry));
         open
-    }
-
-    pub(crate) fn all(&self) -> Vec<NumberedProblem> {
-        let shown = self.last.as_ref().map(|(_, summary)| summary.problems()).unwrap_or_default();
-        let mut all = Vec::new();
-        for (problem, number) in shown.iter().zip(1..) {
-            // The open entries come first.
-            let entry = self.record.problems.iter().find(|entry| entry.is_shown_by(problem));
-            // `watch` confirms fixes, but stores no campaign.
-            if entry.is_some_and(|entry| !entry.is_open()) {
-                continue;
-            }
-            let name = entry.map_or_else(|| ProblemName::of(problem), |entry| entry.name.clone());
-            let test = problem.lead().result.test.path();
-            all.push(NumberedProblem { number, name, is_error: problem.is_error, test, seen: LastSeen::InLastResults });
-        }
-        for (entry, number) in self.earlier().into_iter().zip(shown.len() + 1..) {
-            let (name, test) = (entry.name.clone(), entry.reported().test.clone());
-            let seen = if self.record.has_retested(entry) {
-                LastSeen::BeforeEdit { has_passed_again: entry.has_passed_again() }
-            } else {
-                LastSeen::Earlier
-            };
-            all.push(NumberedProblem { number, name, is_error: entry.is_error, test, seen });
-        }
-        all
     }
 }

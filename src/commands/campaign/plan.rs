@@ -15,8 +15,7 @@ use crate::project::dirs::{history, runs};
 use crate::project::error::CommandError;
 use crate::project::options::ReportOptions;
 use crate::project::solution::Solution;
-use crate::report::console;
-use crate::report::{PartsOutline, ReplayCommand};
+use crate::report::{Notice, PartsOutline, ReplayCommand, TerminalReporter, Verbosity};
 use crate::runner::{
     Cache, CampaignManifest, CampaignMode, CampaignSpec, PlannedTest, RuleSettings, RunConfig, SessionOptions, Slice,
     TraceOptions,
@@ -35,6 +34,7 @@ pub(crate) struct Plan {
     pub(crate) schedule: SchedulePlan,
     pub(crate) storage: StoragePlan,
     pub(crate) output: OutputPlan,
+    pub(crate) reporter: TerminalReporter,
     /// None if no result is kept for later campaigns, and until the campaign is opened.
     pub(crate) cache: Option<Arc<dyn Cache>>,
 }
@@ -136,7 +136,7 @@ pub(crate) struct StoragePlan {
 pub(crate) struct OutputPlan {
     pub(crate) title: String,
     /// A note for the user about the runs that come first.
-    pub(crate) note: Option<String>,
+    pub(crate) opening: Option<Notice>,
     pub(crate) screen: SummaryLayout,
     /// How many of the solution's own lines are shown before the first problem.
     pub(crate) prints: Option<usize>,
@@ -145,11 +145,7 @@ pub(crate) struct OutputPlan {
     /// Where the cover profile goes.
     pub(crate) coverage: Option<std::path::PathBuf>,
     pub(crate) json: bool,
-    pub(crate) quiet: bool,
-    pub(crate) verbose: bool,
-    /// Whether the progress is shown as a bar, or else as a line now and then.
-    pub(crate) progress: bool,
-    pub(crate) progress_lines: bool,
+    pub(crate) verbosity: Verbosity,
     pub(crate) reports: ReportOptions,
     pub(crate) replay: ReplayCommand,
 }
@@ -179,17 +175,6 @@ impl SchedulePlan {
 }
 
 impl OutputPlan {
-    pub(crate) fn say(&self, text: &str) {
-        if !self.quiet {
-            console::say(text);
-        }
-    }
-
-    /// Returns whether several reports and the statistics are shown. `check` and a gate only describe their first problem.
-    pub(crate) fn shows_details(&self) -> bool {
-        matches!(self.screen, SummaryLayout::Summary) || self.verbose || self.quiet
-    }
-
     /// Returns whether the problems that the base or the baseline also has pass.
     pub(crate) fn allows_known(&self) -> bool {
         matches!(self.screen, SummaryLayout::Gate)
@@ -262,7 +247,7 @@ impl Plan {
     pub(crate) fn is_followed(&self) -> bool {
         !self.schedule.has_fixed_runs()
             || self.schedule.until_new
-            || self.output.progress
+            || self.output.verbosity.has_bar()
             || self.campaign().is_search()
     }
 
@@ -325,7 +310,7 @@ impl Plan {
             let _ = history::remember(&self.storage.traces.folder, &sources);
         }
         for warning in runs::in_submission(&sources, &self.storage.traces.folder) {
-            console::warning(&warning);
+            self.reporter.notice(Notice::Warning(warning));
         }
     }
 

@@ -1,28 +1,24 @@
-//! Turns the arguments of `raftlab test` into a plan. Reports every mistake that a user can make.
+//! Turns the arguments of `test`, `check` or `gate` into a plan. Reports every mistake that a user can make.
 #![expect(clippy::disallowed_types, reason = "folder names depend on the wall clock, which no run sees")]
 
-use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::SystemTime;
 
 use regex::Regex;
 
-use super::args::{KeptTraces, TestArgs};
-use super::failed::EarlierFailures;
+use super::args::{CampaignArgs, KeptTraces, SplitArgs, StopArgs};
 use crate::commands::campaign::plan::{
-    CachePolicy, GoingBack, OutputPlan, Plan, RunBudget, SEED, SchedulePlan, StoragePlan, SummaryLayout, TestSelection,
-    fresh_seed,
+    CachePolicy, OutputPlan, Plan, RunBudget, SEED, SchedulePlan, StoragePlan, SummaryLayout, TestSelection, fresh_seed,
 };
 use crate::project::dirs::outputs;
 use crate::project::dirs::runs::RUNS;
 use crate::project::error::CommandError;
-use crate::project::options::{MessageFormat, PartitionOption, SeedChoice, SolutionArgs, split_lists};
+use crate::project::options::{BaselineArgs, MessageFormat, PartitionOption, SeedChoice, SolutionArgs, split_lists};
 use crate::project::partition;
 use crate::project::solution::{BuiltIn, Solution, find_solution};
 use crate::project::workers::workers;
-use crate::report::console;
-use crate::report::{PartsOutline, ReplayCommand, count};
+use crate::report::{Notice, PartsOutline, ReplayCommand, TerminalReporter, Verbosity, count};
 use crate::runner::{
     CampaignMode, CampaignStore, KeepTraces, PlannedTest, RuleSettings, Slice, StoreError, StoredCampaign, TraceOptions,
 };
@@ -40,23 +36,41 @@ pub(crate) enum CampaignCommand {
     Gate,
 }
 
-/// Turns arguments into a plan. `own` is the implementation that this program was built with.
-pub(crate) fn resolve(mut args: TestArgs, driver: CampaignCommand, own: BuiltIn<'_>) -> Result<Plan, CommandError> {
-    check_stdout(&args)?;
-    if args.confirm && driver != CampaignCommand::Check {
-        return Err(CommandError::usage("--confirm is an option of `raftlab check`"));
+/// What a command asks for. Each one sets the options that it has, and leaves the others at their defaults.
+pub(crate) struct CampaignRequest {
+    pub(crate) command: CampaignCommand,
+    pub(crate) campaign: CampaignArgs,
+    pub(crate) split: SplitArgs,
+    pub(crate) stop: StopArgs,
+    pub(crate) baseline: BaselineArgs,
+    pub(crate) until_failure: bool,
+    pub(crate) until_new: bool,
+}
+
+impl CampaignRequest {
+    pub(crate) fn new(command: CampaignCommand, campaign: CampaignArgs) -> CampaignRequest {
+        let (split, stop, baseline) = Default::default();
+        CampaignRequest { command, campaign, split, stop, baseline, until_failure: false, until_new: false }
     }
+}
+
+/// `own` is the implementation that this program was built with.
+pub(crate) fn resolve(mut args: CampaignRequest, own: BuiltIn<'_>) -> Result<Plan, CommandError> {
+    check_stdout(&args)?;
+    let shown = &args.campaign.output;
+    let verbosity = Verbosity {
+        is_quiet: shown.quiet,
+        is_verbose: shown.verbose,
+        shows_progress: !shown.no_progress && !shown.quiet,
+    };
+    let reporter = TerminalReporter::new(verbosity);
     args.campaign.lab.take_files(&mut args.campaign.names);
     args.campaign.names = split_lists(&args.campaign.names);
-    let last = args.failed.clone().map(|folder| EarlierFailures::find(folder.as_deref())).transpose()?;
-    if let Some(Some(last)) = &last {
-        last.fill(&mut args)?;
-    }
     let mut solution = find_solution(&args.campaign.solution, own)?;
-    let added = added_tests(&args, driver, &*solution)?;
-    let SelectedTests { tests, not_started, differences, screen } = select(&args, driver, &added, &*solution)?;
+    let added = added_tests(&args, &*solution)?;
+    let SelectedTests { tests, not_started, differences, screen } = select(&args, &added, &*solution, &reporter)?;
     check_outputs(&args, &tests)?;
-    let slice = match args.campaign.partition {
+    let slice = match args.split.partition {
         None => Slice::WHOLE,
         Some(PartitionOption::Given(slice)) => slice,
         Some(PartitionOption::Auto) => partition::of_engine(|name| std::env::var(name).ok())?,
@@ -78,7 +92,8 @@ pub(crate) fn resolve(mut args: TestArgs, driver: CampaignCommand, own: BuiltIn<
         workers(args.campaign.jobs, solution.worker_for(&tests)).min(usize::try_from(runs).unwrap_or(usize::MAX));
     let arguments = selection(&args);
     let adds_x_tests = !added.is_empty() && !args.campaign.with_x_tests;
-    let wider_check = if driver == CampaignCommand::Test { wider_check(&args, &tests, &*solution)? } else { None };
+    let wider_check =
+        if args.command == CampaignCommand::Test { wider_check(&args, &tests, &*solution)? } else { None };
     let solution_options =
         SolutionArgs { go_version: None, reference_raft: false, ..args.campaign.solution.clone() }.options();
     if let Some(file) = &args.campaign.coverage {
@@ -90,11 +105,11 @@ pub(crate) fn resolve(mut args: TestArgs, driver: CampaignCommand, own: BuiltIn<
             ))
         })?;
     }
-    if driver == CampaignCommand::Gate && !args.campaign.verdict_only {
+    if args.command == CampaignCommand::Gate && !args.campaign.verdict_only {
         solution.measure_each_run();
     }
     solution.prepare(&tests, &mut args.campaign.solution, jobs)?;
-    let title = title(&tests, &args, driver, solution.name(), (seed, slice), jobs);
+    let title = title(&tests, &args, solution.name(), (seed, slice), jobs);
     let keep = match args.campaign.traces {
         KeptTraces::All => KeepTraces::All,
         KeptTraces::Failed => KeepTraces::Failed,
@@ -105,49 +120,25 @@ pub(crate) fn resolve(mut args: TestArgs, driver: CampaignCommand, own: BuiltIn<
         [args.campaign.solution.options(), args.campaign.lab.options(), args.campaign.rules.options()].concat();
     let folder = args.campaign.out.clone().unwrap_or_else(|| new_folder(&tests));
     let tests: Vec<PlannedTest> = tests.into_iter().map(|test| PlannedTest { test, iterations }).collect();
-    let (first, mut note) = match &last {
-        None => (vec![], None),
-        Some(None) => (vec![], Some(format!("there is no campaign in {RUNS} yet"))),
-        Some(Some(last)) => {
-            let first = last.among(&tests, seed, slice, rules)?;
-            let note = last.note(first.len());
-            (first, Some(note))
-        }
-    };
-    let mut suspected = vec![];
-    // The order is only a help, so a damaged campaign is no error.
-    if last.is_none()
-        && !args.until_new
-        && (args.until_failure || args.time_budget.is_some())
-        && let Ok(Some(last)) = EarlierFailures::find(None)
-    {
-        suspected = last.suspected(&tests);
-        note = (!suspected.is_empty()).then(|| "the failed runs of the last campaign come first".to_owned());
-    }
     let skips_later_parts = args.campaign.names_no_tests();
     let schedule = SchedulePlan {
-        mode: mode(&args, driver),
+        mode: mode(&args),
         seed,
-        budget: if driver == CampaignCommand::Check {
+        budget: if args.command == CampaignCommand::Check {
             RunBudget::EqualWork { skips_later_parts }
         } else {
             RunBudget::Iterations
         },
-        first,
-        suspected,
-        going_back: (driver == CampaignCommand::Check).then_some(GoingBack {
-            limit: args.campaign.iterations,
-            may_end_early: !args.confirm,
-            only_confirms: args.confirm,
-            includes_warnings: true,
-        }),
+        first: Vec::new(),
+        suspected: Vec::new(),
+        going_back: None,
         until_new: args.until_new,
         slice,
         jobs,
         check_determinism: args.campaign.check_determinism,
         verdict_only: args.campaign.verdict_only,
-        max_failures: args.max_fail.or((args.fail_fast || args.until_failure).then_some(1)),
-        time_budget: args.time_budget,
+        max_failures: args.stop.max_fail.or((args.stop.fail_fast || args.until_failure).then_some(1)),
+        time_budget: args.stop.time_budget,
         step_timeout: args.campaign.stuck_after,
         compared_seeds: Vec::new(),
     };
@@ -157,21 +148,18 @@ pub(crate) fn resolve(mut args: TestArgs, driver: CampaignCommand, own: BuiltIn<
         // `--traces none` without `--out` writes nothing to disk.
         keeps_results: keep != KeepTraces::Nothing || args.campaign.out.is_some(),
         has_default_folder: args.campaign.out.is_none(),
-        resume: args.campaign.resume,
-        caching: caching(&args, driver),
+        resume: args.split.resume,
+        caching: caching(&args),
     };
     let output = OutputPlan {
         title,
-        note,
+        opening: None,
         screen,
         prints: args.campaign.output.prints,
         shrinks: args.campaign.shrink,
         coverage: args.campaign.coverage.clone(),
         json: args.campaign.output.message_format == MessageFormat::Json,
-        quiet: args.campaign.output.quiet,
-        verbose: args.campaign.output.verbose,
-        progress: !args.campaign.output.no_progress && std::io::stderr().is_terminal(),
-        progress_lines: !args.campaign.output.no_progress && !std::io::stderr().is_terminal(),
+        verbosity,
         reports: args.campaign.reports.clone(),
         replay: ReplayCommand::of_this_program(&options),
     };
@@ -189,21 +177,21 @@ pub(crate) fn resolve(mut args: TestArgs, driver: CampaignCommand, own: BuiltIn<
         solution_options,
         options,
     };
-    Ok(Plan { solution, selection, schedule, storage, output, cache: None })
+    Ok(Plan { solution, selection, schedule, storage, output, reporter, cache: None })
 }
 
-fn mode(args: &TestArgs, driver: CampaignCommand) -> CampaignMode {
+fn mode(args: &CampaignRequest) -> CampaignMode {
     // All runs of a campaign must be judged alike.
-    if args.campaign.resume
+    if args.split.resume
         && let Some(stored) =
             args.campaign.out.as_ref().and_then(|folder| StoredCampaign::open(folder).ok()?.manifest.mode)
     {
         return stored;
     }
     // A baseline has the course's verdict of each run.
-    let has_baseline = args.baseline.baseline.is_some() || args.baseline.save_baseline.is_some();
-    let is_search = args.until_failure || args.until_new || driver == CampaignCommand::Gate;
-    if driver == CampaignCommand::Check {
+    let has_baseline = args.baseline.is_used();
+    let is_search = args.until_failure || args.until_new || args.command == CampaignCommand::Gate;
+    if args.command == CampaignCommand::Check {
         CampaignMode::Check
     } else if is_search && !has_baseline {
         CampaignMode::Search
@@ -212,10 +200,10 @@ fn mode(args: &TestArgs, driver: CampaignCommand) -> CampaignMode {
     }
 }
 
-fn caching(args: &TestArgs, driver: CampaignCommand) -> CachePolicy {
+fn caching(args: &CampaignRequest) -> CachePolicy {
     // Coverage and the check of determinism need the runs themselves, and nobody asks for a random seed again.
     let needs_runs = args.campaign.coverage.is_some() || args.campaign.check_determinism;
-    let has_use = driver == CampaignCommand::Check || driver == CampaignCommand::Gate;
+    let has_use = args.command == CampaignCommand::Check || args.command == CampaignCommand::Gate;
     if !has_use || needs_runs || matches!(args.campaign.seed, Some(SeedChoice::Random)) {
         CachePolicy::Off
     } else if args.campaign.no_cache {
@@ -226,14 +214,14 @@ fn caching(args: &TestArgs, driver: CampaignCommand) -> CachePolicy {
 }
 
 /// Refuses whatever is in the way of the campaign's files. A solution in Go takes seconds to compile, so this comes before.
-fn check_outputs(args: &TestArgs, tests: &[Arc<Test>]) -> Result<(), CommandError> {
+fn check_outputs(args: &CampaignRequest, tests: &[Arc<Test>]) -> Result<(), CommandError> {
     if let Some(folder) = &args.campaign.out {
         // The campaign reports a folder that it cannot read.
         match CampaignStore::check_room(folder, tests.iter().map(|test| &*test.info.name)) {
             Ok(()) | Err(StoreError::Io { .. }) => {}
             Err(error) => return Err(CommandError::usage(error)),
         }
-        if !args.campaign.resume {
+        if !args.split.resume {
             CampaignStore::check_free(folder).map_err(CommandError::usage)?;
         }
     }
@@ -247,7 +235,7 @@ fn check_outputs(args: &TestArgs, tests: &[Arc<Test>]) -> Result<(), CommandErro
 }
 
 /// Returns the arguments that select the tests, the solution and the rules.
-fn selection(args: &TestArgs) -> Vec<String> {
+fn selection(args: &CampaignRequest) -> Vec<String> {
     let mut names = args.campaign.names.clone();
     names.extend(args.campaign.with_x_tests.then(|| "--with-x-tests".to_owned()));
     let filter = args.campaign.filter.iter().map(|filter| format!("--filter={filter}")).collect();
@@ -257,7 +245,7 @@ fn selection(args: &TestArgs) -> Vec<String> {
 
 /// Returns the arguments of a check that adds X tests to the parts of these tests, if it would add any that they lack.
 fn wider_check(
-    args: &TestArgs,
+    args: &CampaignRequest,
     tests: &[Arc<Test>],
     solution: &dyn Solution,
 ) -> Result<Option<Vec<String>>, CommandError> {
@@ -272,7 +260,7 @@ fn wider_check(
 }
 
 /// Rejects two formats on stdout, which no program could parse.
-fn check_stdout(args: &TestArgs) -> Result<(), CommandError> {
+fn check_stdout(args: &CampaignRequest) -> Result<(), CommandError> {
     if args.campaign.reports.github && args.campaign.output.message_format == MessageFormat::Json {
         return Err(CommandError::usage(
             "--github with --message-format json: both write to stdout; use `raftlab report DIR --github` after the \
@@ -283,13 +271,13 @@ fn check_stdout(args: &TestArgs) -> Result<(), CommandError> {
 }
 
 /// Returns the number of iterations of each test, or none if the campaign continues until a run fails.
-fn iterations(args: &TestArgs) -> Option<u64> {
+fn iterations(args: &CampaignRequest) -> Option<u64> {
     args.campaign.iterations.or((!args.until_failure && !args.until_new).then_some(ITERATIONS))
 }
 
 /// Returns the paths of the X tests that come with the named parts.
-fn added_tests(args: &TestArgs, driver: CampaignCommand, solution: &dyn Solution) -> Result<Vec<String>, CommandError> {
-    if driver == CampaignCommand::Test && !args.campaign.with_x_tests {
+fn added_tests(args: &CampaignRequest, solution: &dyn Solution) -> Result<Vec<String>, CommandError> {
+    if args.command == CampaignCommand::Test && !args.campaign.with_x_tests {
         return Ok(vec![]);
     }
     let tests = solution.x_tests(&args.campaign.lab, &args.campaign.names)?;
@@ -308,14 +296,14 @@ struct SelectedTests {
 }
 
 fn select(
-    args: &TestArgs,
-    driver: CampaignCommand,
+    args: &CampaignRequest,
     added: &[String],
     solution: &dyn Solution,
+    reporter: &TerminalReporter,
 ) -> Result<SelectedTests, CommandError> {
     let filter = args.campaign.filter.as_deref().map(pattern).transpose()?;
     let mut tests = solution.select(&args.campaign.lab, &[&args.campaign.names, added].concat(), filter.as_ref())?;
-    if driver == CampaignCommand::Gate && args.campaign.names_no_tests() && !args.campaign.with_x_tests {
+    if args.command == CampaignCommand::Gate && args.campaign.names_no_tests() && !args.campaign.with_x_tests {
         tests.retain(|test| !test.info.is_x_test() || test.cost().suits_check());
     }
     let all = tests.clone();
@@ -333,7 +321,7 @@ fn select(
         solution.keep_edition(&mut tests, &args.campaign.names);
     }
     if !not_started.is_empty() {
-        console::say(&format!("not started: {}", not_started.join(" ")));
+        reporter.notice(Notice::NotStarted(not_started));
     }
     if tests.is_empty() {
         let filter = args.campaign.filter.as_deref().unwrap_or_default();
@@ -344,8 +332,8 @@ fn select(
     let differences =
         SkeletonDifferences { without_code, ..solution.compare_skeleton(&mut tests, &args.campaign.names)? };
     let not_started = all.iter().filter(|test| !solution.has_code_for(test)).cloned().collect();
-    if driver != CampaignCommand::Check {
-        let screen = if args.baseline.allow_known || driver == CampaignCommand::Gate {
+    if args.command != CampaignCommand::Check {
+        let screen = if args.baseline.allow_known || args.command == CampaignCommand::Gate {
             SummaryLayout::Gate
         } else {
             SummaryLayout::Summary
@@ -402,24 +390,13 @@ pub(in crate::commands) fn pattern(text: &str) -> Result<Regex, CommandError> {
     Regex::new(text).map_err(|error| CommandError::usage(format!("`{text}` is not a regular expression: {error}")))
 }
 
-fn title(
-    tests: &[Arc<Test>],
-    args: &TestArgs,
-    driver: CampaignCommand,
-    name: &str,
-    (seed, slice): (Seed, Slice),
-    jobs: usize,
-) -> String {
+fn title(tests: &[Arc<Test>], args: &CampaignRequest, name: &str, (seed, slice): (Seed, Slice), jobs: usize) -> String {
     let tests = match tests {
-        _ if driver == CampaignCommand::Gate && args.campaign.names_no_tests() => "the started parts".to_owned(),
+        _ if args.command == CampaignCommand::Gate && args.campaign.names_no_tests() => "the started parts".to_owned(),
         [one] => one.path(),
         many => format!("{}: {} tests", parts(many).join(" "), many.len()),
     };
-    // A random seed is needed to repeat the campaign.
-    let has_last_screen = driver != CampaignCommand::Test;
-    if has_last_screen && !args.campaign.output.verbose && args.campaign.seed.is_none() {
-        return format!("{tests} of {name}");
-    }
+    let has_last_screen = args.command != CampaignCommand::Test;
     let slice = if slice == Slice::WHOLE { String::new() } else { format!(", {slice}") };
     let often = match iterations(args) {
         _ if has_last_screen => String::new(),
@@ -427,8 +404,12 @@ fn title(
         None if args.until_new => " until a new error,".to_owned(),
         None => " until a run fails,".to_owned(),
     };
-    let budget = args.time_budget.map(|budget| format!(", {} at most", humantime::format_duration(budget)));
+    let budget = args.stop.time_budget.map(|budget| format!(", {} at most", humantime::format_duration(budget)));
     let budget = budget.unwrap_or_default();
+    // A random seed is needed to repeat the campaign, even if that never ends.
+    if !args.campaign.output.verbose && args.campaign.seed.is_none() {
+        return format!("{tests}{often} of {name}{slice}{budget}");
+    }
     format!("{tests}{often} of {name}, seed {seed}{slice}, {}{budget}", count(jobs as u64, "worker"))
 }
 

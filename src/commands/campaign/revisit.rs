@@ -345,7 +345,7 @@ impl ProblemReruns {
             }
             self.diagnosed.push(suspect.seed);
             let single = diagnose(plan, &suspect, std::mem::take(findings.locations), findings.interrupted);
-            tracker.recognise(&single);
+            tracker.recognise(&single.problems());
             *findings.locations = single.diagnoses;
         }
     }

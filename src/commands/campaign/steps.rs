@@ -6,17 +6,16 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use indicatif::ProgressBar;
-
 use super::history::HistoryStore;
 use super::plan::Plan;
 use super::results::ResultWriter;
 use super::revisit::ProblemRerunPlan;
 use crate::analysis::diagnosis::DiagnosedResults;
 use crate::analysis::history::ProblemTracker;
+use crate::analysis::verdict::VerdictContext;
 use crate::project::error::CommandError;
 use crate::project::interrupt::stop_on_signals;
-use crate::report::console;
+use crate::report::ReportEvent;
 use crate::runner::{
     CampaignControls, CampaignEnding, CampaignManifest, CampaignProgress, CampaignResults, CampaignRunner, MANIFEST,
     RunResult, SessionOptions, TraceDir,
@@ -78,10 +77,11 @@ impl PreparedCampaign {
         }
         let first =
             revisit.as_ref().and_then(ProblemRerunPlan::first_test).map(|test| plan.selection.tests[test].test.clone());
-        let shows_progress = plan.output.progress && !plan.output.quiet && plan.solution.builder().is_some();
-        let spinner = shows_progress.then(|| console::spinner("compiling"));
+        if plan.solution.builder().is_some() {
+            plan.reporter.report(ReportEvent::BuildBegins);
+        }
         let built = plan.build(first.as_slice());
-        spinner.inspect(ProgressBar::finish_and_clear);
+        plan.reporter.report(ReportEvent::WorkEnds);
         built?;
         plan.cache = plan.cache_of(&*plan.solution);
         Ok(PreparedCampaign { plan, history, tracker, revisit })
@@ -114,6 +114,12 @@ impl Campaign {
         self.interrupted.load(Ordering::Relaxed)
     }
 
+    /// Returns what its verdict needs, unless it is compared with something.
+    pub(crate) fn verdict_context(&self) -> VerdictContext<'static> {
+        let (allows_known, is_interrupted) = (self.plan.output.allows_known(), self.is_interrupted());
+        VerdictContext { allows_known, is_interrupted, ..VerdictContext::default() }
+    }
+
     pub(crate) fn runner(&self, progress: CampaignProgress) -> CampaignRunner {
         let controls = CampaignControls { interrupted: self.interrupted.clone(), traces: self.traces.clone() };
         let options = SessionOptions {
@@ -142,7 +148,7 @@ impl Campaign {
         self.traces.tidy();
         let elapsed = self.began.elapsed();
         // The later steps repeat runs, which must not count.
-        let coverage = plan.solution.coverage(plan.output.verbose).filter(|_| summary.run_count() > 0);
+        let coverage = plan.solution.coverage(plan.output.verbosity.is_verbose).filter(|_| summary.run_count() > 0);
         Ok(FinishedCampaign { manifest, summary: summary.into(), elapsed, coverage, failed_build })
     }
 }

@@ -1,18 +1,25 @@
 //! The arguments of `raftlab check`.
 
-use crate::commands::campaign::args::TestArgs;
+use crate::commands::campaign::args::{CampaignArgs, StopArgs};
 
 #[derive(clap::Args)]
 pub(crate) struct CheckArgs {
     #[command(flatten)]
-    pub(crate) test: TestArgs,
+    pub(crate) campaign: CampaignArgs,
+
+    /// Only rerun the tests of earlier problems, until each problem reappears or is confirmed as fixed.
+    #[arg(long, help_heading = "Tests and runs")]
+    pub(crate) confirm: bool,
+
+    #[command(flatten)]
+    pub(crate) stop: StopArgs,
 
     /// Run all tests, even if the first problem of the last check is still there.
     #[arg(long, conflicts_with_all = ["fail_fast", "max_fail"], help_heading = "When to stop")]
     pub(crate) no_fail_fast: bool,
 }
 
-/// Adapts the help of an option of `raftlab test` to `raftlab check`, and hides the options that `check` refuses.
+/// Adapts the help of a shared option to `raftlab check`.
 pub(crate) fn for_check(option: clap::Arg) -> clap::Arg {
     match option.get_id().as_str() {
         "names" => option.help(
@@ -25,9 +32,7 @@ pub(crate) fn for_check(option: clap::Arg) -> clap::Arg {
             option.help("Run all of raftlab's extra fault-injection tests for these parts, even the slow tests")
         }
         "time_budget" => option.help("Start no new runs after this time, for example 10m"),
-        "confirm" | "no_cache" => option.hide(false),
-        "failed" | "until_failure" | "until_new" | "resume" | "partition" | "baseline" | "allow_known"
-        | "save_baseline" | "gate" => option.hide(true),
+        "no_cache" => option.hide(false),
         _ => option,
     }
 }

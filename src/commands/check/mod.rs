@@ -7,16 +7,28 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::campaign::early_report::EarlyReport;
-use super::campaign::recorder::{AttemptedExtent, CampaignRecorder, CommandOutcome};
-use crate::commands::campaign::plan::Plan;
+use super::campaign::recorder::{AttemptedExtent, CampaignRecorder};
+use super::campaign::resolve::{CampaignCommand, CampaignRequest, resolve};
+use super::conclusion::Conclusion;
+use crate::analysis::verdict::Verdict;
+use crate::commands::campaign::plan::GoingBack;
 use crate::commands::campaign::revisit::FindingsSoFar;
 use crate::commands::campaign::steps::{Campaign, PreparedCampaign};
-use crate::project::error::CommandError;
+use crate::project::error::{CommandError, Exit};
+use crate::project::solution::BuiltIn;
 use crate::project::workers::cores;
+use crate::report::ReportEvent;
 use crate::runner::{CampaignEvent, CampaignResults, CampaignRunner, HaltReason, RunResult, TimeEstimate, WorkUnits};
 use announcer::FixAnnouncer;
+use args::CheckArgs;
 
-pub(crate) fn run(plan: Plan) -> Result<CommandOutcome, CommandError> {
+pub(crate) fn run(args: CheckArgs, own: BuiltIn<'_>) -> Result<Exit, CommandError> {
+    let CheckArgs { campaign, confirm, stop, no_fail_fast } = args;
+    let may_end_early = !confirm && !no_fail_fast;
+    let going_back =
+        GoingBack { limit: campaign.iterations, may_end_early, only_confirms: confirm, includes_warnings: true };
+    let mut plan = resolve(CampaignRequest { stop, ..CampaignRequest::new(CampaignCommand::Check, campaign) }, own)?;
+    plan.schedule.going_back = Some(going_back);
     let mut prepared = PreparedCampaign::new(plan)?;
     let revisit = prepared.revisit.take();
     let (campaign, start) = prepared.open(&mut |_| {})?;
@@ -24,7 +36,7 @@ pub(crate) fn run(plan: Plan) -> Result<CommandOutcome, CommandError> {
     let (mut recorder, progress) = CampaignRecorder::begin(plan, start);
     let mut check = CheckDriver {
         campaign: &campaign,
-        answers: revisit.map(|revisit| FixAnnouncer::announce(plan, revisit, &recorder.reporter)),
+        answers: revisit.map(|revisit| FixAnnouncer::announce(plan, revisit)),
         recorder: &mut recorder,
         early: EarlyReport::new(&campaign),
         explains: EarlyExplanations::Nothing,
@@ -41,7 +53,6 @@ pub(crate) fn run(plan: Plan) -> Result<CommandOutcome, CommandError> {
     let mut finished = recorder.end_runs(&campaign, played)?;
     // After Ctrl-C, only these examples have lines.
     finished.summary.symptoms.take_earliest_of(&heard.symptoms);
-    recorder.locate(&campaign, &mut finished.summary, lines);
     let extent = if has_only_gone_back {
         AttemptedExtent::EarlierProblems
     } else if explains == EarlyExplanations::Nothing {
@@ -49,7 +60,10 @@ pub(crate) fn run(plan: Plan) -> Result<CommandOutcome, CommandError> {
     } else {
         AttemptedExtent::Whole
     };
-    Ok(recorder.conclude(campaign, finished, extent))
+    recorder.diagnose(&campaign, &mut finished.summary, lines, extent);
+    let mut verdict = Verdict::new(&finished.summary, campaign.verdict_context());
+    recorder.add_to_history(&campaign, &mut verdict, extent);
+    Conclusion { extent, ..Conclusion::new(&campaign, &finished) }.report(verdict, recorder)
 }
 
 /// Which failures a check explains as soon as their run ends. An explanation takes seconds, in which other answers wait.
@@ -85,7 +99,7 @@ impl CheckDriver<'_> {
         self.confirm_fixes(rounds)?;
         rounds.run_held_runs(&mut |event| self.on_event(event))?;
         self.explains = EarlyExplanations::All;
-        self.early.locate_all(&self.recorder.reporter, &self.heard);
+        self.early.locate_all(&self.heard);
         rounds.run_more_seeds(&mut |event| self.on_event(event))
     }
 
@@ -103,7 +117,7 @@ impl CheckDriver<'_> {
         if let Some(answers) = &mut self.answers {
             let (locations, interrupted) = (&mut self.early.lines.found, &*self.campaign.interrupted);
             let findings = &mut FindingsSoFar { summary: &self.heard, locations, interrupted };
-            answers.end_reported_runs(&self.recorder.reporter, &mut self.recorder.tracker, findings);
+            answers.end_reported_runs(&mut self.recorder.tracker, findings);
         }
         Ok(())
     }
@@ -112,32 +126,30 @@ impl CheckDriver<'_> {
     fn explain_first_failure(&mut self, outlook: TimeEstimate) {
         self.expect(outlook);
         self.explains = EarlyExplanations::MostUrgent;
-        let CampaignRecorder { reporter, tracker, .. } = &mut *self.recorder;
-        self.early.explain_leading(reporter, &self.heard);
+        let (plan, tracker) = (&self.campaign.plan, &mut self.recorder.tracker);
+        self.early.explain_leading(&self.heard);
         if let Some(answers) = &mut self.answers {
             let (locations, interrupted) = (&mut self.early.lines.found, &*self.campaign.interrupted);
             let findings = &mut FindingsSoFar { summary: &self.heard, locations, interrupted };
-            reporter.explaining(|| answers.look_for_first_problem(reporter, tracker, findings));
+            plan.reporter.explaining(|| answers.revisit.end_at_first_problem(plan, tracker, findings));
         }
         self.expect(outlook);
-        self.early.show_pending(&mut self.recorder.reporter);
     }
 
     fn play_course_tests(&mut self, rounds: &mut CampaignRunner) -> Result<(), HaltReason> {
-        self.recorder.reporter.await_verdict(&self.heard);
+        self.campaign.plan.reporter.report(ReportEvent::CourseTestsBegin(&self.heard));
         rounds.run_first_runs(&mut |event| self.on_event(event))
     }
 
     fn confirm_fixes(&mut self, rounds: &mut CampaignRunner) -> Result<(), HaltReason> {
         self.expect(rounds.time_estimate());
-        self.early.show_pending(&mut self.recorder.reporter);
         let mut spent: WorkUnits = 0;
         while let Some(answers) = &mut self.answers {
-            let CampaignRecorder { reporter, tracker, .. } = &mut *self.recorder;
+            let (plan, tracker) = (&self.campaign.plan, &mut self.recorder.tracker);
             let (locations, interrupted) = (&mut self.early.lines.found, &*self.campaign.interrupted);
             let findings = &mut FindingsSoFar { summary: &self.heard, locations, interrupted };
-            let next = || answers.confirm(reporter, tracker, findings, spent);
-            let Some(request) = reporter.doing("going back to earlier problems", next) else { break };
+            let next = || answers.revisit.confirm(plan, tracker, findings, spent);
+            let (Some(request), _) = plan.reporter.doing("going back to earlier problems", next) else { break };
             self.expect(rounds.time_estimate());
             spent = spent.saturating_add(rounds.run(request, &mut |event| self.on_event(event))?);
         }
@@ -151,7 +163,7 @@ impl CheckDriver<'_> {
         // A unit of work takes about a nanosecond.
         let fixes = Duration::from_nanos(work / plan.schedule.jobs.min(cores()) as u64);
         let rounds = if self.only_goes_back() { TimeEstimate::default() } else { rounds };
-        self.recorder.reporter.expect(TimeEstimate { in_all: rounds.in_all + fixes, ..rounds });
+        plan.reporter.report(ReportEvent::CheckEstimate(TimeEstimate { in_all: rounds.in_all + fixes, ..rounds }));
     }
 
     fn on_event(&mut self, event: CampaignEvent<'_>) {
@@ -169,27 +181,25 @@ impl CheckDriver<'_> {
                 }
             }
             CampaignEvent::Expects(outlook) => self.expect(outlook),
-            CampaignEvent::Tick => self.early.show_pending(&mut self.recorder.reporter),
             _ => {}
         }
     }
 
     fn show_verdict(&mut self, result: &RunResult, summary: &CampaignResults) {
-        let CampaignRecorder { reporter, tracker, .. } = &mut *self.recorder;
+        let (plan, tracker) = (&self.campaign.plan, &mut self.recorder.tracker);
         self.heard.add(result);
         let place = summary.index_of(result);
         let cached = self.held.iter().filter(|((test, _), is_cached)| *test == place && **is_cached);
         self.heard.tests[place].cached = summary.tests[place].cached + cached.count() as u64;
-        reporter.list_run(result, &self.heard);
+        plan.reporter.report(ReportEvent::RunJudged(result, &self.heard));
         if let Some(answers) = &mut self.answers {
-            answers.add_run(reporter, tracker, result);
+            answers.add_run(tracker, result);
         }
         if self.explains == EarlyExplanations::All {
-            self.early.locate_all(reporter, &self.heard);
+            self.early.locate_all(&self.heard);
         }
         if self.explains != EarlyExplanations::Nothing && !result.run.outcome.passed() {
-            self.early.explain_leading(reporter, &self.heard);
+            self.early.explain_leading(&self.heard);
         }
-        self.early.show_pending(reporter);
     }
 }

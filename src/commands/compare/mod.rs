@@ -6,7 +6,7 @@ use crate::analysis::compare::ComparisonVerdict;
 use crate::commands::test::baseline;
 use crate::project::error::{CommandError, Exit};
 use crate::project::options::MessageFormat;
-use crate::report::{JsonLinesWriter, ReplayCommand, TerminalReporter, comparison_text};
+use crate::report::{JsonLinesWriter, ReplayCommand, comparison_text, console};
 use args::CompareArgs;
 
 pub(crate) fn run(args: &CompareArgs) -> Result<Exit, CommandError> {
@@ -19,6 +19,6 @@ pub(crate) fn run(args: &CompareArgs) -> Result<Exit, CommandError> {
         JsonLinesWriter::new(std::io::stdout(), replay.clone()).comparison(&comparison);
     }
     let text = comparison_text(&comparison, args.verbose, args.quiet, &replay);
-    TerminalReporter::new(Some(0), false, args.quiet, args.verbose, replay).line(&text);
+    console::say(&text);
     Ok(if comparison.verdict() == ComparisonVerdict::Worse { Exit::Worse } else { Exit::Passed })
 }

@@ -2,13 +2,16 @@
 
 use std::path::PathBuf;
 
-use crate::commands::campaign::args::CampaignArgs;
+use crate::commands::campaign::args::{CampaignArgs, SplitArgs};
 use crate::commands::check::args::for_check;
 
 #[derive(clap::Args)]
 pub(crate) struct GateArgs {
     #[command(flatten)]
     pub(crate) campaign: CampaignArgs,
+
+    #[command(flatten)]
+    pub(crate) split: SplitArgs,
 
     /// Compare with this Git revision instead of the last version that passed. If it does not compile, the gate takes an earlier
     /// commit. Such a pass does not become the base of later gates.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::analysis::compare::ChangeCoverage;
-use crate::analysis::diagnosis::DiagnosedResults;
+use crate::analysis::verdict::Verdict;
 use crate::commands::campaign::executions::executions;
 use crate::commands::campaign::steps::Campaign;
 use crate::lang::source::{CodeChange, ExecutedLines};
@@ -100,9 +100,9 @@ impl CoverageCounter {
     }
 
     /// Returns the counts. If the gate fails, they include the changed lines that the run of the first report executed.
-    pub(super) fn with_reported_run(mut self, campaign: &Campaign, summary: &DiagnosedResults) -> ChangeCoverage {
+    pub(super) fn with_reported_run(mut self, campaign: &Campaign, verdict: &Verdict<'_>) -> ChangeCoverage {
         let plan = &campaign.plan;
-        if let Some(first) = summary.problems().first().filter(|first| first.is_regression())
+        if let Some(first) = verdict.problems.first().filter(|first| first.is_regression())
             && let result = &first.lead().result
             && result.run.digest != Digest::EMPTY
             && !plan.schedule.verdict_only

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use super::old_program::RunsEnding;
 use super::request::GateRequest;
-use super::round::{ExtraRuns, ROUND_WORK, SpentRuns, display, showing, work_of};
+use super::round::{ExtraRuns, ROUND_WORK, SpentRuns, showing, work_of};
 use super::sides::OldAndNewRuns;
 use super::uncovered::{is_of_growing_lab, uncovered_problems};
 use crate::analysis::compare::{Judgements, Retest, RetestReason};
@@ -15,7 +15,7 @@ use crate::commands::campaign::plan::Plan;
 use crate::commands::campaign::steps::Campaign;
 use crate::lang::source::CodeChange;
 use crate::project::error::CommandError;
-use crate::report::{TerminalReporter, suspicion_line};
+use crate::report::{Notice, ReportEvent, suspicion_line};
 use crate::runner::{RunResult, WorkUnits, usual_work};
 
 /// Once the gate has a regression, further runs only improve its report. They then get this fraction of the search budget.
@@ -84,11 +84,11 @@ impl RetestLoop {
     /// Returns the judgements after the last run.
     fn repeat_tests(&mut self, campaign: &Campaign, sides: &mut OldAndNewRuns<'_>) -> Result<Judgements, CommandError> {
         let plan = &campaign.plan;
-        let mut reporter = display(plan, None);
+        plan.reporter.report(ReportEvent::RunsBegin(None));
         let mut judgements = sides.judge();
         while let Some((place, doubt)) = self.next_doubt(plan, &judgements) {
-            self.announce(&reporter, &judgements, &sides.name);
-            let end = self.play_round(campaign, place, doubt, sides, &mut reporter)?;
+            self.announce(plan, &judgements, &sides.name);
+            let end = self.play_round(campaign, place, doubt, sides)?;
             if let RunsEnding::Complete(work) = end
                 && !is_awaited(doubt, &judgements)
             {
@@ -99,7 +99,7 @@ impl RetestLoop {
                 break;
             }
         }
-        reporter.bar().finish_and_clear();
+        plan.reporter.report(ReportEvent::WorkEnds);
         Ok(judgements)
     }
 
@@ -132,7 +132,6 @@ impl RetestLoop {
         place: usize,
         doubt: &Retest,
         sides: &mut OldAndNewRuns<'_>,
-        reporter: &mut TerminalReporter,
     ) -> Result<RunsEnding, CommandError> {
         let (test, spent) = (&plan.selection.tests[place], &mut self.spent[place]);
         let (path, before) = (test.test.path(), spent.work);
@@ -147,7 +146,7 @@ impl RetestLoop {
             let side = if is_base { &mut sides.old } else { &mut sides.new };
             let last = side.last_iteration(&path);
             let round = ExtraRuns { plan, test, iterations: last + 1..=last + size, interrupted };
-            let listener = &mut showing(reporter, |result: &RunResult| {
+            let listener = &mut showing(plan, |result: &RunResult| {
                 side.add_further_run(result);
                 if !is_base {
                     sides.campaign.unmeasured.add(result);
@@ -166,14 +165,14 @@ impl RetestLoop {
     }
 
     /// The further runs can take a while, in which the user can already look at the suspect.
-    fn announce(&mut self, reporter: &TerminalReporter, judgements: &Judgements, old_name: &str) {
+    fn announce(&mut self, plan: &Plan, judgements: &Judgements, old_name: &str) {
         for (problem, judgement) in judgements.suspects() {
             if self.announced.len() < ANNOUNCED && self.announced.insert(problem.to_owned()) {
-                reporter.begin(&suspicion_line(problem, judgement, old_name));
+                plan.reporter.notice(Notice::Text(suspicion_line(problem, judgement, old_name)));
             }
         }
         if self.total_work() == 0 {
-            reporter.begin("repeating the tests that differ, until it is clear whether the difference is chance");
+            plan.reporter.notice(Notice::Retesting);
         }
     }
 }

@@ -34,31 +34,47 @@ mod sides;
 mod uncovered;
 mod version;
 
+use std::ffi::OsString;
+
+use self::args::GateArgs;
 use self::choice::ChosenBases;
 use self::coverage::CoverageCounter;
 use self::decision::RetestLoop;
 use self::history::GateHistory;
-pub(crate) use self::request::GateRequest;
+use self::request::GateRequest;
+use self::save_verdict::JudgedVersion;
 use self::search::ChangedCodeSearch;
 use self::sides::{CampaignRuns, OldAndNewRuns};
 use self::version::CurrentVersion;
-use super::campaign::recorder::{AttemptedExtent, CampaignRecorder, CommandOutcome};
+use super::campaign::recorder::{AttemptedExtent, CampaignRecorder};
+use super::campaign::resolve::{CampaignCommand, CampaignRequest, resolve};
+use super::conclusion::Conclusion;
 use super::test::run_iterations;
+use crate::analysis::verdict::{Verdict, VerdictContext};
 use crate::commands::campaign::plan::Plan;
 use crate::commands::campaign::steps::PreparedCampaign;
 use crate::commands::campaign::thresholds;
 use crate::project::dirs::repository::Repository;
-use crate::project::error::CommandError;
+use crate::project::error::{CommandError, Exit};
+use crate::project::solution::BuiltIn;
 use crate::report::console::HeldOutput;
+use crate::report::{GateChanges, Notice};
 
-/// `held` has the messages so far. They follow the first line, which names the base.
-pub(crate) fn run(mut plan: Plan, request: &GateRequest, held: HeldOutput) -> Result<CommandOutcome, CommandError> {
+pub(crate) fn run(args: GateArgs, arguments: &[OsString], own: BuiltIn<'_>) -> Result<Exit, CommandError> {
+    let request = &GateRequest::of(&args, arguments);
+    // The first line names the base, so all earlier messages wait for it.
+    let held = HeldOutput::begin();
+    let mut plan = resolve(
+        CampaignRequest { split: args.split, ..CampaignRequest::new(CampaignCommand::Gate, args.campaign) },
+        own,
+    )?;
+
     // Choose the base.
     let (version, mut history) = open_repository(&plan, request)?;
     let thresholds = thresholds::read(request.thresholds.as_deref(), Some(&version.folder))?;
     let bases = ChosenBases::choose(&plan, request, &version, &history)?;
     save_verdict::keep_bases(&mut history, request, &bases)?;
-    held.release_after(|| plan.output.say(&bases.announcement(&plan)));
+    held.release_after(|| plan.reporter.notice(Notice::Text(bases.announcement(&plan))));
     if !request.accepts {
         bases.check_no_lab_is_lost(&plan)?;
     }
@@ -75,11 +91,10 @@ pub(crate) fn run(mut plan: Plan, request: &GateRequest, held: HeldOutput) -> Re
     let plan = &campaign.plan;
     let (mut recorder, progress) = CampaignRecorder::begin(plan, start);
     let (mut finished, mut lines) = run_iterations(&campaign, progress, &mut recorder, &mut |run| runs.add(run))?;
-    recorder.reporter.bar().finish_and_clear();
 
     // Run the base with the same seeds. Without its runs, every error counts.
     let sides = OldAndNewRuns::with_base_runs(&campaign, &finished.summary, &bases, runs, thresholds);
-    let mut sides = recorder.unless_failed(sides).flatten();
+    let mut sides = recorder.unless_failed(plan, sides).flatten();
 
     // Decide whether each difference is a regression. While there is none, search the changed code for more differences.
     let mut coverage = None;
@@ -88,7 +103,10 @@ pub(crate) fn run(mut plan: Plan, request: &GateRequest, held: HeldOutput) -> Re
         let (mut decision, mut search) = (RetestLoop::new(plan, request), ChangedCodeSearch::new(plan, request));
         loop {
             let decided = decision.decide(&campaign, sides, &coverage.reach.change, &mut lines);
-            if recorder.unless_failed(decided).is_none() || campaign.is_interrupted() || !sides.show_no_regression() {
+            if recorder.unless_failed(plan, decided).is_none()
+                || campaign.is_interrupted()
+                || !sides.show_no_regression()
+            {
                 break;
             }
             coverage.count(&campaign, sides.take_unmeasured());
@@ -99,21 +117,30 @@ pub(crate) fn run(mut plan: Plan, request: &GateRequest, held: HeldOutput) -> Re
 
     // The comparison decides which runs show the problems, so it comes before the search for their lines.
     let compared = sides.as_ref().map(|sides| sides.conclude(&campaign, &mut finished.summary));
-    let mut comparison = recorder.unless_failed(compared.transpose()).flatten().flatten();
-    recorder.store(|results| results.set_regressions(&finished.summary));
-    recorder.locate(&campaign, &mut finished.summary, lines);
-    let reach = coverage.map(|coverage| coverage.with_reported_run(&campaign, &finished.summary));
+    let mut comparison = recorder.unless_failed(plan, compared.transpose()).flatten().flatten();
+    recorder.store(plan, |results| results.set_regressions(&finished.summary));
+    recorder.diagnose(&campaign, &mut finished.summary, lines, AttemptedExtent::Whole);
     let has_same_code = comparison.as_mut().is_some_and(|comparison| bases.note_same_code(plan, comparison));
 
-    // Record the verdict.
-    let outcome = recorder.conclude(campaign, finished, AttemptedExtent::Whole);
-    let has_old_course_errors = bases.have_course_errors_of(&outcome.campaign.plan, &outcome.finished.summary);
-    let mut outcome = CommandOutcome { comparison, has_same_code, reach, has_old_course_errors, ..outcome };
-    let recorded = save_verdict::verdict(&mut history, &mut outcome, request, &version, &bases, sides.as_ref());
-    outcome.recorder.unless_failed(recorded);
+    // Judge the version, and record the verdict.
+    let has_old_course_errors = bases.have_course_errors_of(plan, &finished.summary);
+    let context = VerdictContext { has_old_course_errors, ..campaign.verdict_context() };
+    let mut verdict = Verdict::new(&finished.summary, VerdictContext { comparison: comparison.as_ref(), ..context });
+    let reach = coverage.map(|coverage| coverage.with_reported_run(&campaign, &verdict));
+    recorder.add_to_history(&campaign, &mut verdict, AttemptedExtent::Whole);
+    if request.accepts && save_verdict::needs_acceptance(&campaign, &verdict, &bases) {
+        comparison.iter_mut().for_each(|comparison| comparison.accept());
+        verdict.judge(VerdictContext { comparison: comparison.as_ref(), is_accepted: true, ..context });
+    }
+    let judged = JudgedVersion { campaign: &campaign, verdict: &verdict, request, version: &version, bases: &bases };
+    let recorded = judged.save(&mut history, sides.as_ref(), recorder.lost_something);
+    recorder.unless_failed(plan, recorded);
     history.prune(&version.repository);
-    outcome.next_gate = request.next_command(&outcome);
-    Ok(outcome)
+
+    let changes =
+        comparison.as_ref().map(|comparison| GateChanges { comparison, has_same_code, reach: reach.as_ref() });
+    let next_gate = request.next_command(&campaign, verdict.status);
+    Conclusion { changes, next_gate, ..Conclusion::new(&campaign, &finished) }.report(verdict, recorder)
 }
 
 fn open_repository(plan: &Plan, request: &GateRequest) -> Result<(CurrentVersion, GateHistory), CommandError> {

@@ -12,6 +12,7 @@ use super::version::CurrentVersion;
 use crate::commands::campaign::plan::Plan;
 use crate::project::dirs::revision::Revision;
 use crate::project::error::CommandError;
+use crate::report::Notice;
 use crate::runner::PlannedTest;
 
 /// Maximum number of commits that are examined.
@@ -77,8 +78,7 @@ pub(super) fn find(
         let can_run_any = abilities.contains(&CanRunTest::Ready);
         if let Some(error) = error {
             let first = error.lines().find(|line| line.starts_with("error"));
-            let first = first.map(|line| format!("\n  {line}")).unwrap_or_default();
-            plan.output.say(&format!("skipping {name}, which does not compile{first}"));
+            plan.reporter.notice(Notice::SkippedCommit { name: name.to_string(), error: first.map(str::to_owned) });
             continue;
         }
         return Ok(if error.is_some() && !can_run_any {

@@ -7,11 +7,12 @@ use std::sync::Arc;
 use super::base::CanRunTest;
 use super::choice::ChosenBases;
 use super::request::GateRequest;
-use super::round::{ExtraRuns, display, showing};
+use super::round::{ExtraRuns, showing};
 use crate::analysis::diagnosis::{Diagnoses, Problem};
 use crate::commands::campaign::locate::diagnose;
 use crate::commands::campaign::plan::Plan;
 use crate::project::error::CommandError;
+use crate::report::{Notice, ReportEvent};
 use crate::runner::{PlannedTest, RunOutcome, RunResult, StoredCampaign};
 use crate::tester::cluster::LabKind;
 use crate::tester::lab::Test;
@@ -96,7 +97,7 @@ pub(super) fn leave_out_unchanged_labs(
     plan.selection.tests.extract_if(.., |planned| unchanged.contains(&planned.test.path())).collect()
 }
 
-/// Removes the parts that neither version has started. Names all parts in the plan's note, including the `unchanged` ones.
+/// Removes the parts that neither version has started. Names all parts in the plan's opening, including the `unchanged` ones.
 pub(super) fn leave_out_unstarted_parts(
     plan: &mut Plan,
     request: &GateRequest,
@@ -106,26 +107,23 @@ pub(super) fn leave_out_unstarted_parts(
     if !request.chooses_parts {
         return Ok(());
     }
-    let mut notes =
-        Vec::from_iter(parts_of(unchanged).map(|parts| format!("leaving out {parts}: the code has not changed")));
     let left_out = first_tests_of_other_parts(plan, bases)?;
     let belongs_to = |test: &Test, first: &Test| {
         if test.info.is_x_test() { test.builds_on(first) } else { test.info.part == first.info.part }
     };
     plan.selection.tests.retain(|planned| !left_out.iter().any(|first| belongs_to(&planned.test, &first.test)));
-    notes.extend(
-        parts_of(&left_out)
-            .map(|parts| format!("leaving out {parts}: not written yet, or an earlier part must work first")),
-    );
-    notes.push(format!("running {}", parts_of(&plan.selection.tests).expect("the first part always stays")));
-    plan.output.note = Some(notes.join("\n"));
+    plan.output.opening = Some(Notice::ChosenParts {
+        running: parts_of(&plan.selection.tests),
+        unchanged: parts_of(unchanged),
+        unstarted: parts_of(&left_out),
+    });
     Ok(())
 }
 
-fn parts_of(tests: &[PlannedTest]) -> Option<String> {
-    let mut parts = Vec::from_iter(tests.iter().map(|planned| planned.test.info.part.as_str()));
+fn parts_of(tests: &[PlannedTest]) -> Vec<String> {
+    let mut parts = Vec::from_iter(tests.iter().map(|planned| planned.test.info.part.clone()));
     parts.dedup();
-    (!parts.is_empty()).then(|| parts.join(" "))
+    parts
 }
 
 /// The parts of a lab share their files, so only runs can tell which are started. Returns the first tests that fail on both
@@ -163,18 +161,18 @@ fn failure_on_both_sides(
         let is_stopped_by_rule = !plan.selection.rules.keep_going && matches!(run.outcome, RunOutcome::Violated(_));
         run.checks_met.unwrap_or(is_stopped_by_rule) && !run.lacks_persistence()
     };
-    let mut reporter = display(plan, None);
+    plan.reporter.report(ReportEvent::RunsBegin(None));
     let mut failure = None;
     let keep = |result: &RunResult| failure = (!passes(result)).then(|| result.clone());
-    round.play_new_code(&mut showing(&mut reporter, keep))?;
+    round.play_new_code(&mut showing(plan, keep))?;
     if failure.is_some()
         && let Some(base) = bases.of(&test.test.path())
         && base.ability(plan, &test.test)? == CanRunTest::Ready
     {
         let withdraw = |result: &RunResult| drop(failure.take_if(|_| passes(result)));
-        ExtraRuns { iterations: 1..=OLD_RUNS, ..round }.play_base(base, &mut showing(&mut reporter, withdraw))?;
+        ExtraRuns { iterations: 1..=OLD_RUNS, ..round }.play_base(base, &mut showing(plan, withdraw))?;
     }
-    reporter.bar().finish_and_clear();
+    plan.reporter.report(ReportEvent::WorkEnds);
     Ok(failure)
 }
 

@@ -4,8 +4,9 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use super::args::GateArgs;
 use crate::analysis::verdict::CampaignStatus;
-use crate::commands::campaign::recorder::CommandOutcome;
+use crate::commands::campaign::steps::Campaign;
 use crate::report::{NextGate, quoted, typed_program};
 
 /// The default of `--search-budget`.
@@ -29,6 +30,18 @@ pub(crate) struct GateRequest {
 }
 
 impl GateRequest {
+    pub(super) fn of(args: &GateArgs, arguments: &[OsString]) -> GateRequest {
+        GateRequest {
+            against: args.against.clone(),
+            accepts: args.accept,
+            search_budget: args.search_budget,
+            thresholds: args.gate.clone(),
+            chooses_parts: args.campaign.names_no_tests(),
+            chooses_iterations: args.campaign.iterations.is_none(),
+            arguments: arguments.to_vec(),
+        }
+    }
+
     pub(super) fn search_budget(&self) -> Duration {
         self.search_budget.unwrap_or(SEARCH_BUDGET)
     }
@@ -45,9 +58,9 @@ impl GateRequest {
     }
 
     /// Returns the command that the summary suggests after this outcome.
-    pub(super) fn next_command(&self, outcome: &CommandOutcome) -> Option<NextGate> {
-        match outcome.verdict().status {
-            _ if outcome.campaign.is_interrupted() => None,
+    pub(super) fn next_command(&self, campaign: &Campaign, status: CampaignStatus) -> Option<NextGate> {
+        match status {
+            _ if campaign.is_interrupted() => None,
             CampaignStatus::Undecided => {
                 let minutes = self.deciding_time().as_secs().div_ceil(30);
                 Some(NextGate::Continue(format!("{} --search-budget {minutes}m", self.command())))

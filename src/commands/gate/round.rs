@@ -9,7 +9,7 @@ use super::base::Base;
 use super::old_program::{RunBatch, RunsEnding, play_here};
 use crate::commands::campaign::plan::Plan;
 use crate::project::error::CommandError;
-use crate::report::TerminalReporter;
+use crate::report::ReportEvent;
 use crate::runner::{CampaignEvent, CampaignListener, CampaignSpec, PlannedTest, RunResult, WorkUnits, usual_work};
 
 /// A gate judges its results again after about this much work, which is two seconds of CPU time.
@@ -58,23 +58,14 @@ impl ExtraRuns<'_> {
     }
 }
 
-pub(super) fn display(plan: &Plan, runs: Option<u64>) -> TerminalReporter {
-    let reporter =
-        TerminalReporter::new(runs, plan.output.progress, plan.output.quiet, false, plan.output.replay.clone());
-    if plan.output.progress_lines { reporter.with_progress_lines() } else { reporter }
-}
-
 /// Returns a listener that shows the progress of runs, and passes their results to `each`.
-pub(super) fn showing(
-    reporter: &mut TerminalReporter,
-    mut each: impl FnMut(&RunResult),
-) -> impl FnMut(CampaignEvent<'_>) {
+pub(super) fn showing(plan: &Plan, mut each: impl FnMut(&RunResult)) -> impl FnMut(CampaignEvent<'_>) {
     move |event| match event {
         CampaignEvent::RunFinished(result, _) => {
             each(result);
-            reporter.count_run(result);
+            plan.reporter.report(ReportEvent::ExtraRun(result));
         }
-        CampaignEvent::Tick => reporter.tick(),
+        CampaignEvent::Tick => plan.reporter.report(ReportEvent::Runner(&event)),
         _ => {}
     }
 }

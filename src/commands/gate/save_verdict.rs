@@ -8,11 +8,11 @@ use super::history::{BaseEntry, BaseStatus, GateHistory, RecordedRegression};
 use super::request::GateRequest;
 use super::sides::OldAndNewRuns;
 use super::version::CurrentVersion;
-use crate::analysis::verdict::CampaignStatus;
+use crate::analysis::verdict::{CampaignStatus, Verdict};
 use crate::commands::campaign::plan::Plan;
-use crate::commands::campaign::recorder::CommandOutcome;
+use crate::commands::campaign::steps::Campaign;
 use crate::project::error::CommandError;
-use crate::report::console;
+use crate::report::Notice;
 use crate::runner::Slice;
 
 /// A later gate runs a test often enough to expect this many runs with its regression. It then misses that regression less
@@ -43,30 +43,49 @@ fn with_tests(choice: &BaseOfTests) -> BaseEntry {
     entry
 }
 
-/// Records the verdict of the `outcome`. With `--accept`, it first turns a failure into a pass.
-pub(super) fn verdict(
-    history: &mut GateHistory,
-    outcome: &mut CommandOutcome,
-    request: &GateRequest,
-    version: &CurrentVersion,
-    bases: &ChosenBases,
-    sides: Option<&OldAndNewRuns<'_>>,
-) -> Result<(), CommandError> {
-    let is_complete = !outcome.campaign.is_interrupted() && !outcome.finished.summary.is_incomplete();
-    let has_failed =
-        matches!(outcome.verdict().status, CampaignStatus::Failed | CampaignStatus::Worse | CampaignStatus::Undecided);
-    if request.accepts && is_complete && (has_failed || bases.lost_lab(&outcome.campaign.plan).is_some()) {
-        outcome.accept();
-        return pass(history, BaseStatus::Accepted, version, bases);
+fn is_complete(campaign: &Campaign, verdict: &Verdict<'_>) -> bool {
+    !campaign.is_interrupted() && !verdict.summary.is_incomplete()
+}
+
+fn has_failed(verdict: &Verdict<'_>) -> bool {
+    matches!(verdict.status, CampaignStatus::Failed | CampaignStatus::Worse | CampaignStatus::Undecided)
+}
+
+/// Returns whether `--accept` has anything to turn into a pass.
+pub(super) fn needs_acceptance(campaign: &Campaign, verdict: &Verdict<'_>, bases: &ChosenBases) -> bool {
+    is_complete(campaign, verdict) && (has_failed(verdict) || bases.lost_lab(&campaign.plan).is_some())
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct JudgedVersion<'a> {
+    pub(super) campaign: &'a Campaign,
+    pub(super) verdict: &'a Verdict<'a>,
+    pub(super) request: &'a GateRequest,
+    pub(super) version: &'a CurrentVersion,
+    pub(super) bases: &'a ChosenBases,
+}
+
+impl JudgedVersion<'_> {
+    /// `lost_something` says that an error of raftlab may have kept the gate from seeing a regression.
+    pub(super) fn save(
+        self,
+        history: &mut GateHistory,
+        sides: Option<&OldAndNewRuns<'_>>,
+        lost_something: bool,
+    ) -> Result<(), CommandError> {
+        let JudgedVersion { campaign, verdict, request, version, bases } = self;
+        if verdict.is_accepted {
+            return pass(history, BaseStatus::Accepted, self);
+        }
+        if has_failed(verdict) || !is_complete(campaign, verdict) {
+            return failure(history, &regressions(self, sides), version, bases);
+        }
+        let has_passed = verdict.status == CampaignStatus::Passed && !lost_something;
+        if has_passed && request.needs_history() && (request.accepts || is_thorough(&campaign.plan, bases)) {
+            return pass(history, BaseStatus::Passed, self);
+        }
+        Ok(())
     }
-    if has_failed || !is_complete {
-        return failure(history, &regressions(outcome, request, sides), version, bases);
-    }
-    let has_passed = outcome.verdict().status == CampaignStatus::Passed && !outcome.recorder.lost_something;
-    if has_passed && request.needs_history() && (request.accepts || is_thorough(&outcome.campaign.plan, bases)) {
-        return pass(history, BaseStatus::Passed, version, bases);
-    }
-    Ok(())
 }
 
 /// Returns whether a pass had enough runs to become a base.
@@ -74,9 +93,7 @@ fn is_thorough(plan: &Plan, bases: &ChosenBases) -> bool {
     for planned in &plan.selection.tests {
         let (path, needed) = (planned.test.path(), bases.runs_for_regression(&planned.test.path()));
         if planned.iterations < Some(needed) {
-            console::warning(&format!(
-                "the gate does not remember this pass, because it takes {needed} runs of {path} to rule out the regression that it reported earlier. Leave out --iterations and --resume"
-            ));
+            plan.reporter.notice(Notice::TooFewRunsForBase { test: path, needed });
             return false;
         }
     }
@@ -86,10 +103,10 @@ fn is_thorough(plan: &Plan, bases: &ChosenBases) -> bool {
 fn pass(
     history: &mut GateHistory,
     standing: BaseStatus,
-    version: &CurrentVersion,
-    bases: &ChosenBases,
+    JudgedVersion { campaign, version, bases, .. }: JudgedVersion<'_>,
 ) -> Result<(), CommandError> {
-    if !version.is_what_ran() {
+    if let Some(file) = version.file_edited_after_build() {
+        campaign.plan.reporter.notice(Notice::EditedAfterBuild(file));
         return Ok(());
     }
     // As a pass, an accepted version would be compared with the base before it again.
@@ -139,11 +156,10 @@ fn failure(
 
 /// Returns the tests that failed the gate, or that may have, each with the number of runs that would show this again.
 fn regressions(
-    outcome: &CommandOutcome,
-    request: &GateRequest,
+    JudgedVersion { campaign, verdict, request, .. }: JudgedVersion<'_>,
     sides: Option<&OldAndNewRuns<'_>>,
 ) -> BTreeMap<String, u64> {
-    let (plan, summary) = (&outcome.campaign.plan, &outcome.finished.summary);
+    let (plan, summary) = (&campaign.plan, verdict.summary);
     let mut all = BTreeMap::new();
     let mut add = |path: String, sightings: u64, runs: u64| {
         let mut needed = if sightings >= runs { 1 } else { (EXPECTED_SIGHTINGS * runs).div_ceil(sightings.max(1)) };
@@ -157,7 +173,7 @@ fn regressions(
     };
     let Some(comparison) = sides.and_then(|sides| sides.compare().ok()) else {
         // A base may have the same failures, unless it is known that there is none.
-        if !outcome.campaign.is_interrupted() {
+        if !campaign.is_interrupted() {
             for test in summary.tests.iter().filter(|test| test.failed() > 0) {
                 add(test.test.path(), test.failed(), test.played);
             }

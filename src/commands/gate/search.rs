@@ -3,13 +3,14 @@
 //! The search ends when every changed statement that runs at all has run often enough, or when its budget is spent.
 
 use super::request::GateRequest;
-use super::round::{ROUND_WORK, SpentRuns, display, work_of};
+use super::round::{ROUND_WORK, SpentRuns, work_of};
 use super::sides::OldAndNewRuns;
 use crate::analysis::compare::ChangeCoverage;
 use crate::commands::campaign::plan::Plan;
 use crate::commands::campaign::recorder::CampaignRecorder;
 use crate::commands::campaign::steps::{Campaign, FinishedCampaign};
 use crate::project::error::CommandError;
+use crate::report::{Notice, ReportEvent};
 use crate::runner::{CampaignEvent, CampaignProgress, Slice, WorkUnits};
 
 /// Maximum number of further runs of one test, so that a gate for a few quick tests ends soon.
@@ -86,20 +87,19 @@ impl ChangedCodeSearch {
         recorder: &mut CampaignRecorder,
     ) -> Result<FinishedCampaign, CommandError> {
         let plan = &campaign.plan;
-        let mut reporter = display(plan, None);
+        plan.reporter.report(ReportEvent::RunsBegin(None));
         if self.spent.iter().all(|spent| spent.runs == 0) {
-            reporter.begin("no regression so far; running more seeds of the tests that execute your change");
+            plan.reporter.notice(Notice::SearchingChange);
         }
         let mut progress = CampaignProgress::new(&plan.campaign());
         progress.summary = finished.summary.results;
         let played = campaign.runner(progress).run_further_iterations(round, &mut |event| {
-            recorder.keep(plan, &event);
+            recorder.record(plan, &event);
             if let CampaignEvent::RunFinished(result, _) = event {
                 sides.campaign.add(result);
-                reporter.count_run(result);
             }
         });
-        reporter.bar().finish_and_clear();
+        plan.reporter.report(ReportEvent::WorkEnds);
         let (summary, work) = played.map_err(CommandError::environment)?;
         for (spent, (runs, work)) in self.spent.iter_mut().zip(round.iter().zip(work)) {
             spent.runs += runs;

@@ -6,7 +6,7 @@ use super::base::CanRunTest;
 use super::choice::ChosenBases;
 use super::coverage::UnmeasuredRuns;
 use super::old_program::RunsEnding;
-use super::round::{display, showing};
+use super::round::showing;
 use crate::analysis::compare::{
     Baseline, BaselineBuilder, CampaignComparison, ExampleRuns, Judgements, Thresholds, compare, judge_changes,
 };
@@ -14,7 +14,7 @@ use crate::commands::campaign::plan::Plan;
 use crate::commands::campaign::steps::Campaign;
 use crate::commands::test::baseline::{HERE, with_program};
 use crate::project::error::CommandError;
-use crate::report::console;
+use crate::report::{Notice, ReportEvent};
 use crate::runner::{
     CampaignManifest, CampaignProgress, CampaignResults, CampaignSpec, Finding, NOT_WRITTEN, PlannedTest, Run,
     RunOutcome, RunResult,
@@ -78,13 +78,11 @@ impl<'a> OldAndNewRuns<'a> {
         let name = bases.name(plan);
         // Go refuses an empty solution before its first run.
         if runs.count > 0 && runs.unwritten == runs.count && !plan.solution.is_in_go() {
-            console::warning(&format!("not compared with {name}: each run ends at code that is not written yet"));
+            plan.reporter.notice(Notice::NothingWritten(name));
             return Ok(None);
         }
         if runs.count > 0 && summary.tests.iter().all(|test| test.cached == test.played) {
-            plan.output.say(
-                "This version has run before, so its results come from the cache. --no-cache runs the tests again.",
-            );
+            plan.reporter.notice(Notice::CachedVersion);
         }
         let Some(old) = base_runs(campaign, bases, &name)? else { return Ok(None) };
         let new = with_program(&runs.played, plan);
@@ -143,7 +141,7 @@ fn base_runs(campaign: &Campaign, bases: &ChosenBases, name: &str) -> Result<Opt
     }
     let spec = CampaignSpec { tests: [&ready[..], &not_started].concat(), ..plan.campaign() };
     if spec.tests.is_empty() {
-        warn_of_no_comparison(name, "no longer compiles");
+        plan.reporter.notice(Notice::BaseNotCompiled(name.to_owned()));
         return Ok(None);
     }
     let mut manifest = CampaignManifest::new(&spec, plan.solution.name(), &plan.selection.options);
@@ -153,22 +151,22 @@ fn base_runs(campaign: &Campaign, bases: &ChosenBases, name: &str) -> Result<Opt
         add_unwritten_runs(&mut collector, planned, plan);
     }
 
-    let mut reporter =
-        display(plan, CampaignProgress::new(&CampaignSpec { tests: ready.clone(), ..spec }).summary.planned());
+    let planned = CampaignProgress::new(&CampaignSpec { tests: ready.clone(), ..spec }).summary.planned();
+    plan.reporter.report(ReportEvent::RunsBegin(planned));
     if !ready.is_empty() {
-        reporter.begin(&format!("running the same seeds with {name}"));
+        plan.reporter.notice(Notice::RunningBase(name.to_owned()));
     }
     let mut end = RunsEnding::Complete(0);
     for choice in &bases.choices {
         let tests = Vec::from_iter(ready.iter().filter(|planned| choice.tests.contains(&planned.test.path())).cloned());
         if let (Some(base), RunsEnding::Complete(_)) = (&choice.base, end) {
-            let listener = &mut showing(&mut reporter, |result: &RunResult| collector.add_run(result));
+            let listener = &mut showing(plan, |result: &RunResult| collector.add_run(result));
             end = base.run(plan, tests, None, &campaign.interrupted, listener)?;
         }
     }
-    reporter.bar().finish_and_clear();
+    plan.reporter.report(ReportEvent::WorkEnds);
     if end == RunsEnding::Crashed {
-        warn_of_no_comparison(name, "crashes");
+        plan.reporter.notice(Notice::BaseCrashed(name.to_owned()));
     }
     if !matches!(end, RunsEnding::Complete(_)) {
         return Ok(None);
@@ -194,8 +192,4 @@ fn add_unwritten_runs(collector: &mut BaselineBuilder, planned: &PlannedTest, pl
             wording: plan.config().wording(),
         });
     }
-}
-
-fn warn_of_no_comparison(name: &str, reason: &str) {
-    console::warning(&format!("{name} {reason}, so nothing is compared, and every error fails the gate"));
 }

@@ -17,7 +17,6 @@ use crate::project::cargo::files::CrateFiles;
 use crate::project::dirs::repository::Repository;
 use crate::project::dirs::snapshot::WorkTreeSnapshot;
 use crate::project::error::CommandError;
-use crate::report::console;
 use crate::runner::Cache;
 
 pub(super) struct CurrentVersion {
@@ -126,18 +125,13 @@ impl CurrentVersion {
         entry.tree.as_ref().is_some_and(|tree| *tree == self.snapshot.tree || self.digests.iter().all(is_same))
     }
 
-    /// Returns whether the snapshot has the code that ran. Cargo built a Rust program before the snapshot was taken.
-    pub(super) fn is_what_ran(&self) -> bool {
-        let Some(files) = &self.crate_files else { return true };
+    /// Returns a file in which the snapshot lacks the code that ran. Cargo built a Rust program before the snapshot was taken.
+    pub(super) fn file_edited_after_build(&self) -> Option<PathBuf> {
+        let files = self.crate_files.as_ref()?;
         let modified = |file: &Path| fs::metadata(file).and_then(|found| found.modified()).ok();
         let built = std::env::current_exe().ok().and_then(|program| modified(&program));
         // An edit after the snapshot does no harm, because the snapshot still has the code that ran.
         let is_in_between = |file: &&PathBuf| modified(file) > built && modified(file) <= Some(self.taken);
-        let Some(edited) = files.inputs().iter().find(is_in_between) else { return true };
-        console::warning(&format!(
-            "{} changed after this program was built, so the gate does not remember this pass. Run it again",
-            edited.display()
-        ));
-        false
+        files.inputs().iter().find(is_in_between).cloned()
     }
 }

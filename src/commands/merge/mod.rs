@@ -4,11 +4,14 @@ pub(crate) mod args;
 
 use crate::analysis::diagnosis::{DiagnosedResults, Diagnoses};
 use crate::analysis::verdict::{CampaignStatus, Verdict};
+use crate::lang::source::Listing;
 use crate::project::dirs::runs;
 use crate::project::error::{CommandError, Exit, wrong};
 use crate::project::options::MessageFormat;
 use crate::report::console;
-use crate::report::{JsonLinesWriter, ReplayCommand, TerminalReporter};
+use crate::report::{
+    JsonLinesWriter, ProblemPage, ReplayCommand, ReportEvent, Summary, SummaryResults, TerminalReporter, Verbosity,
+};
 use crate::runner::{MergedCampaign, StoreError};
 use crate::tester::rules::RuleSet;
 use args::MergeArgs;
@@ -30,9 +33,11 @@ pub(crate) fn run(args: &MergeArgs) -> Result<Exit, CommandError> {
     if args.message_format == MessageFormat::Json {
         JsonLinesWriter::new(std::io::stdout(), replay.clone()).write_summary(&summary, &verdict);
     }
-    let reporter = TerminalReporter::new(None, false, args.quiet, false, replay)
-        .checking(merged.manifest.rule_set().unwrap_or(RuleSet::ALL));
-    reporter.show_merged(&verdict);
+    let verbosity = Verbosity { is_quiet: args.quiet, ..Verbosity::default() };
+    let rules = merged.manifest.rule_set().unwrap_or(RuleSet::ALL);
+    let results = SummaryResults { verdict: &verdict, rules, replay: &replay, time: None, traces: None, verbosity };
+    let page = ProblemPage::new(&Listing::default());
+    TerminalReporter::new(verbosity).report(ReportEvent::Finished(&Summary::of(results, page)));
     Ok(say_what_is_wrong(&merged, verdict.status))
 }
 

@@ -1,8 +1,11 @@
-//! `raftlab problems`: lists the open problems with their numbers. It compiles and runs nothing.
+//! `raftlab problems`: lists the open problems. It compiles and runs nothing.
 
 pub(crate) mod args;
 
-use crate::commands::campaign::open_problems::{LastSeen, NumberedProblem, OpenProblems};
+use std::collections::BTreeSet;
+
+use crate::analysis::history::ProblemName;
+use crate::commands::campaign::open_problems::OpenProblems;
 use crate::project::cargo::find::crate_here;
 use crate::project::cargo::metadata::Crate;
 use crate::project::error::{CommandError, Exit};
@@ -29,40 +32,54 @@ pub(crate) fn run(args: &ProblemsArgs, own: BuiltIn<'_>) -> Result<Exit, Command
     if problems.follows_reference_raft {
         console::say("The last command had --reference-raft, so this leaves out the problems with your own Raft.");
     }
-    let all = problems.all();
-    let Some(last) = all.last() else {
+    let (current, earlier) = (current_rows(&problems, &terms), earlier_rows(&problems, &terms));
+    if current.is_empty() && earlier.is_empty() {
         console::say("No problem is open.");
         return Ok(Exit::Passed);
-    };
-    let (maybe_fixed, current): (Vec<_>, Vec<_>) =
-        all.iter().partition(|problem| matches!(problem.seen, LastSeen::BeforeEdit { .. }));
-    let rows = |problems: &[&NumberedProblem]| {
-        let text: String = problems.iter().map(|problem| row(problem, &terms)).collect();
-        output::print(without_commands(&text).as_bytes())
-    };
-    if current.is_empty() {
-        console::say("The last results have no problem.");
-    }
-    rows(&current)?;
-    if !maybe_fixed.is_empty() {
-        console::note(
-            "\nThese problems have not come back since you changed the code. `check --confirm` runs their tests until it knows whether they are fixed:",
-        );
-        rows(&maybe_fixed)?;
     }
     let options: String = args.solution.options().iter().map(|option| format!(" {}", quoted(option))).collect();
-    console::say(&format!("\nTo see one, add its number: {} replay {}{options}", typed_program(), last.number));
+    if current.is_empty() {
+        console::say("The last results have no problem.");
+    } else {
+        output::print(without_commands(&current).as_bytes())?;
+        console::say(&format!("\nTo see one, give its number: {} replay NUMBER{options}", typed_program()));
+    }
+    if !earlier.is_empty() {
+        console::say("\nNot in the last results, but a fix is not confirmed yet:");
+        output::print(without_commands(&earlier).as_bytes())?;
+        console::say(&format!("\nTo find out whether they are fixed: {} check --confirm{options}", typed_program()));
+    }
     Ok(Exit::Passed)
 }
 
-fn row(NumberedProblem { number, name, is_error, test, seen }: &NumberedProblem, terms: &Vocabulary) -> String {
-    let (kind, when) = match seen {
-        LastSeen::InLastResults => (list::severity(*is_error), "seen in"),
-        LastSeen::Earlier => (list::severity(*is_error), "not in the last results; seen earlier in"),
-        LastSeen::BeforeEdit { has_passed_again: true } => ("fixed?", "gone from the run that showed it, in"),
-        LastSeen::BeforeEdit { has_passed_again: false } => {
-            ("unclear", "not seen again, but the run that showed it has not passed yet, in")
+/// Lists the problems of the last results, with the numbers that they had on the screen.
+fn current_rows(problems: &OpenProblems, terms: &Vocabulary) -> String {
+    let Some((_, summary)) = &problems.last else { return String::new() };
+    let mut rows = String::new();
+    for (problem, number) in summary.problems().iter().zip(1_usize..) {
+        let entry = problems.record.problems.iter().find(|entry| entry.is_shown_by(problem));
+        // `watch` confirms fixes, but stores no campaign.
+        if entry.is_some_and(|entry| !entry.is_open()) {
+            continue;
         }
-    };
-    list::row(*number, kind, &full_name(name, terms), &format!("{when} {test}"))
+        let name = entry.map_or_else(|| ProblemName::of(problem), |entry| entry.name.clone());
+        let test = format!("seen in {}", problem.lead().result.test.path());
+        rows += &list::row(&number.to_string(), problem.is_error, &full_name(&name, terms), &test);
+    }
+    rows
+}
+
+/// An earlier problem was not on the last screen, so it has no number. `replay` takes its test and its seed instead.
+fn earlier_rows(problems: &OpenProblems, terms: &Vocabulary) -> String {
+    let mut names = BTreeSet::new();
+    let mut rows = String::new();
+    for entry in problems.earlier() {
+        let name = full_name(&entry.name, terms);
+        // One bug has several entries if its report has begun at different lines.
+        if names.insert(name.clone()) {
+            let run = format!("seen in {} --seed {}", entry.reported().test, entry.reported_seed());
+            rows += &list::row("-", entry.is_error, &name, &run);
+        }
+    }
+    rows
 }

@@ -22,9 +22,7 @@ use crate::project::error::{CommandError, Exit};
 use crate::project::probed_crate::take_order;
 use crate::project::solution::BuiltIn;
 use crate::report::console;
-use crate::report::{
-    FieldsSink, LastPrints, ProblemPage, ReplayCommand, SuggestedQuery, View, run_text, terminal_width,
-};
+use crate::report::{FieldsSink, LastPrints, ProblemPage, SuggestedQuery, View};
 use crate::runner::{FindingGroup, RunOutcome, RunResult};
 use crate::sim::base::Instant;
 use crate::sim::trace::{ClusterState, Sink, TextDestination, TextSink, TraceEvent, WithStates};
@@ -58,7 +56,7 @@ pub(crate) fn run(
         played.config = config;
         played.run(sink, move |run| {
             let result = given_up.result(run);
-            tell(&result, &Verdict::of_runs(&summary_of(&result)), None, &given_up.replay);
+            tell(&result, &Verdict::of_runs(&summary_of(&result)), None, &given_up);
             if is_short {
                 console::say("--all shows the trace up to there");
             }
@@ -121,14 +119,14 @@ pub(crate) fn run(
             if single.is_error {
                 verdict.keep_error(place);
             }
-            let text = ProblemPage::new(terminal_width(), &single.listing).problem(&verdict, place);
-            console::say(&format!("\n{text}\nFor all details of this run:\n{}", single.replay.of_run(&result)));
+            let text = ProblemPage::new(&single.listing).problem(&verdict, place, &single.replay);
+            console::say(&format!("\n{text}\nThat command prints all details of this run."));
             let problem = &verdict.problems[place];
             if let Some(question) = SuggestedQuery::about(&result, &problem.lead().finding, problem.diagnosis()) {
                 console::say(&format!("To {}, add {}", question.effect, question.options));
             }
         }
-        None => tell(&result, &verdict, explanation.as_ref(), &single.replay),
+        None => tell(&result, &verdict, explanation.as_ref(), &single),
     }
     single.solution.say_if_reference();
     Ok(Exit::of(verdict.status))
@@ -171,9 +169,9 @@ fn scene_text(scene: &ClusterState) -> String {
 }
 
 /// Prints the run's outcome to stderr.
-fn tell(result: &RunResult, verdict: &Verdict<'_>, explanation: Option<&Explanation>, replay: &ReplayCommand) {
+fn tell(result: &RunResult, verdict: &Verdict<'_>, explanation: Option<&Explanation>, single: &SingleRun) {
     let RunCosts { virtual_time, rpcs, bytes, ops } = result.run.figures;
-    let problems = run_text(verdict, explanation, replay);
+    let problems = ProblemPage::new(&single.listing).run(verdict, explanation, &single.replay);
     let text = if result.run.outcome.passed() {
         let (test, seed, digest) = (result.test.path(), result.seed, result.run.digest);
         let seconds = virtual_time.as_secs_f64();

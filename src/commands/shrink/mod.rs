@@ -20,6 +20,7 @@ use crate::project::interrupt::stop_on_ctrl_c;
 use crate::project::solution::BuiltIn;
 use crate::project::workers::{WorkerKind, workers};
 use crate::report::console;
+use crate::report::headline::title;
 use crate::report::{ShrinkOrigin, count, fewer_faults_file, quoted, scenario_file, scenario_name};
 use crate::runner::{Finding, FindingGroup, RuleSettings, Run, RunConfig, run_once, write_whole};
 use crate::sim::base::Seed;
@@ -44,15 +45,16 @@ pub(super) enum ShrunkTestPath<'a> {
 pub(crate) fn run(args: &mut ShrinkArgs, own: BuiltIn<'_>) -> Result<Exit, CommandError> {
     outputs::check(args.out.as_deref())?;
     let jobs = workers(args.jobs, WorkerKind::Heavy);
-    let SingleRun { test, mut config, seed, problem, solution, .. } =
+    let SingleRun { test, mut config, seed, problem, rules_of_problem, solution, .. } =
         SingleRun::find(args.test.as_deref(), &mut args.run, own, jobs)?;
     if let Some(problem) = problem.filter(|problem| problem.result.run.outcome.finding() != Some(&problem.finding)) {
         config = config.with_rules(rules_for(&problem, config.rules));
         let run = run_once(&test, &config, seed, None, None);
-        if let Some(other) = run.outcome.finding().filter(|other| other.rule != problem.finding.rule) {
+        // Some findings, such as a race, never end a run. A panic that this problem has caused shows it just as well.
+        if let Some(other) = run.outcome.finding().filter(|other| !rules_of_problem.contains(&other.rule)) {
             return Err(CommandError::usage(format!(
                 "cannot shrink this problem, because its run ends with another problem ({}); fix that first",
-                other.rule
+                title(&other.rule)
             )));
         }
     }

@@ -1,10 +1,10 @@
-//! Finds the run that shows an open problem of a solution, so that nobody has to type a seed.
+//! Finds the run that shows a problem of the last results, so that nobody has to type a seed.
 
 use std::path::Path;
 
 use super::args::RunArgs;
 use crate::analysis::diagnosis::Diagnosis;
-use crate::commands::campaign::failed::StoredOptions;
+use crate::commands::campaign::args::StoredOptions;
 use crate::commands::campaign::open_problems::OpenProblems;
 use crate::project::dirs::history::campaigns_of;
 use crate::project::dirs::runs::RUNS;
@@ -17,66 +17,54 @@ use crate::sim::base::Seed;
 use crate::tester::lab::Test;
 
 pub(super) struct LastProblem {
-    /// The path of its run's test.
-    pub(super) test: String,
-    pub(super) finding: Finding,
+    pub(super) example: FindingGroup,
+    pub(super) diagnosis: Diagnosis,
     pub(super) is_error: bool,
-    /// None if only an earlier campaign than the last has shown it.
-    pub(super) shown: Option<(FindingGroup, Diagnosis, StoredCampaign)>,
+    /// The rules of all findings that belong to the problem.
+    pub(super) rules: Vec<String>,
+    pub(super) campaign: StoredCampaign,
 }
 
 /// Returns the problem with this number, counted from 1. Adds its seed and its campaign's options to `args`.
 pub(super) fn find(number: usize, args: &mut RunArgs, own: BuiltIn<'_>) -> Result<LastProblem, CommandError> {
-    let open = OpenProblems::of(&*find_solution(&args.solution, own)?)?;
-    let (campaign, summary) = open.last.as_ref().map(|(campaign, summary)| (campaign, summary)).unzip();
-    let (shown, earlier) = (summary.map(|summary| summary.problems()).unwrap_or_default(), open.earlier());
-    let all = shown.len() + earlier.len();
-    if !(1..=all).contains(&number) {
-        let results = campaign.map(|campaign| format!(" The last results are in {}.", campaign.folder.display()));
-        return Err(CommandError::usage(format!(
-            "there is no problem {number}: this solution has {}.{} For any other run, name a test and its --seed or --iteration",
-            count(all as u64, "open problem"),
-            results.unwrap_or_default()
-        )));
-    }
-    let (problem, seed, origin) = match shown.get(number - 1).zip(open.last.as_ref()) {
-        Some((problem, (campaign, summary))) => {
-            let example @ FindingGroup { result, finding, .. } = problem.lead();
-            // The user may have interrupted the campaign because this run would not end.
-            args.end_hangs |= result.needs_end_of_hangs() || summary.has_interrupted_runs;
-            let shown = Some((example.clone(), problem.diagnosis().clone(), campaign.clone()));
-            let found =
-                LastProblem { test: result.test.path(), finding: finding.clone(), is_error: problem.is_error, shown };
-            (found, result.seed, format!("in {}", campaign.folder.display()))
-        }
-        None => {
-            let entry = earlier[number - 1 - shown.len()];
-            let (test, finding) = (entry.reported().test.clone(), entry.reported_finding().clone());
-            args.end_hangs = true;
-            let found = LastProblem { test, finding, is_error: entry.is_error, shown: None };
-            (found, entry.reported_seed(), "from an earlier command".to_owned())
-        }
+    const OTHER_RUNS: &str = "For any other run, name a test and its --seed or --iteration";
+    let Some((campaign, summary)) = OpenProblems::of(&*find_solution(&args.solution, own)?)?.last else {
+        return Err(CommandError::usage(format!("the last results are gone: run `raftlab check` first. {OTHER_RUNS}")));
     };
-    if let Some(campaign) = campaign {
-        add_options(args, campaign, &problem)?;
-    }
-    args.seed = Some(seed);
+    let (problems, folder) = (summary.problems(), campaign.folder.display());
+    let Some(problem) = number.checked_sub(1).and_then(|place| problems.get(place)) else {
+        let all = count(problems.len() as u64, "problem");
+        return Err(CommandError::usage(format!(
+            "there is no problem {number}: the last results, in {folder}, have {all}. {OTHER_RUNS}"
+        )));
+    };
+    let result = &problem.lead().result;
+    add_options(args, &campaign)?;
+    args.seed = Some(result.seed);
+    // The user may have interrupted the campaign because this run would not end.
+    args.end_hangs |= result.needs_end_of_hangs() || summary.has_interrupted_runs;
     // A copy with probes repeats the command of its original, which has already said this.
     if crate::lang::rust::probes::table().is_none() {
-        console::note(&format!("problem {number} of {all} {origin}: `{} --seed {seed}`", problem.test));
+        let (all, test, seed) = (problems.len(), result.test.path(), result.seed);
+        console::note(&format!("problem {number} of {all} in {folder}: `{test} --seed {seed}`"));
     }
-    Ok(problem)
+    Ok(LastProblem {
+        example: problem.lead().clone(),
+        diagnosis: problem.diagnosis().clone(),
+        is_error: problem.is_error,
+        rules: problem.all_groups().map(|group| group.finding.rule.clone()).collect(),
+        campaign,
+    })
 }
 
-fn add_options(args: &mut RunArgs, campaign: &StoredCampaign, problem: &LastProblem) -> Result<(), CommandError> {
+fn add_options(args: &mut RunArgs, campaign: &StoredCampaign) -> Result<(), CommandError> {
     let StoredOptions { solution, lab, rules } = StoredOptions::of(campaign)?;
     args.solution.reference_raft |= solution.reference_raft;
     args.solution.go_version = args.solution.go_version.take().or(solution.go_version);
-    let has_test = campaign.manifest.tests.iter().any(|test| test.info.path() == problem.test);
-    if args.lab.options().is_empty() && has_test {
+    if args.lab.options().is_empty() {
         args.lab = lab;
     }
-    if args.rules.is_default() && problem.shown.is_some() {
+    if args.rules.is_default() {
         args.rules = rules;
     }
     Ok(())

@@ -15,13 +15,13 @@ use crate::analysis::explain::{Explanation, explain};
 use crate::commands::campaign::again;
 use crate::commands::campaign::again::is_alike;
 use crate::commands::campaign::locate::{best_examples, lines_of, summary_of};
-use crate::commands::campaign::plan::SEED;
 use crate::lang::source::Listing;
 use crate::project::error::{CommandError, Exit};
 use crate::project::options::LabArgs;
 use crate::project::probed_crate::ProbedCrate;
 use crate::project::solution::{BuiltIn, Solution, find_solution};
 use crate::report::console;
+use crate::report::headline::title;
 use crate::report::{ReplayCommand, count};
 use crate::runner::{
     Finding, FindingGroup, NondeterminismSuspects, Run, RunConfig, RunProgress, RunResult, confirm, run_with_watchdog,
@@ -49,6 +49,8 @@ pub(super) struct SingleRun {
     pub(super) replay: ReplayCommand,
     /// The problem that the user has asked for by its number, as its campaign has seen it.
     pub(super) problem: Option<FindingGroup>,
+    /// The rules of all findings that belong to that problem.
+    pub(super) rules_of_problem: Vec<String>,
     /// Its diagnosis in that campaign, unless the code has changed since.
     pub(super) diagnosis: Option<Diagnosis>,
     /// Whether that campaign has called it an error. A single run does not know the later parts.
@@ -85,7 +87,7 @@ impl SingleRun {
                     ))
                 };
                 let last = last_problem::find(name.parse().map_err(lacks_seed)?, args, own)?;
-                (last.test.clone(), Some(last))
+                (last.example.result.test.path(), Some(last))
             }
         };
         let mut names = vec![name];
@@ -112,25 +114,24 @@ impl SingleRun {
             replay: ReplayCommand::of_this_program(&args.options()),
             test,
             problem: None,
+            rules_of_problem: Vec::new(),
             is_error: earlier.as_ref().is_some_and(|last| last.is_error),
             before_change: before_change.map(|(finding, campaign)| (finding, change_since(&campaign.raftlab))),
             diagnosis: None,
             solution: solution.into(),
         };
-        let Some(LastProblem { finding, shown, .. }) = earlier else { return Ok(single) };
-        if SAMPLED_RULES.contains(&&*finding.rule) && !single.config.has_in_sample(&single.test, seed) {
+        let Some(LastProblem { example, diagnosis, rules, campaign, .. }) = earlier else { return Ok(single) };
+        single.rules_of_problem = rules;
+        if SAMPLED_RULES.contains(&&*example.finding.rule) && !single.config.has_in_sample(&single.test, seed) {
             single.config = single.config.with_compared_seeds(vec![seed]);
         }
-        single.problem = match shown {
-            Some((_, _, campaign)) if single.solution.differs_from(&campaign) => {
-                single.find_again(&finding, &change_since(&campaign.manifest.raftlab), campaign.manifest.seed())?
-            }
-            Some((example, diagnosis, _)) => {
-                single.diagnosis = Some(diagnosis).filter(|known| !known.locations.is_empty());
-                Some(example)
-            }
-            None => single.find_again(&finding, "the code may have changed since", SEED)?,
-        };
+        if single.solution.differs_from(&campaign) {
+            let change = change_since(&campaign.manifest.raftlab);
+            single.problem = single.find_again(&example.finding, &change, campaign.manifest.seed())?;
+        } else {
+            single.diagnosis = Some(diagnosis).filter(|known| !known.locations.is_empty());
+            single.problem = Some(example);
+        }
         Ok(single)
     }
 
@@ -143,7 +144,7 @@ impl SingleRun {
         campaign: Seed,
     ) -> Result<Option<FindingGroup>, CommandError> {
         let SingleRun { test, config, seed, step_timeout, .. } = &*self;
-        let (path, rule) = (test.path(), &wanted.rule);
+        let (path, title) = (test.path(), title(&wanted.rule));
         let stuck = format!("{change}, and this run no longer ends. To see why, name it: `{path} --seed {seed}`");
         let mut result = self.result(run_with_watchdog(test, config, *seed, None, *step_timeout, move |_| {
             console::error(&stuck);
@@ -152,7 +153,7 @@ impl SingleRun {
         let finding_in = |result: &RunResult| result.run.findings().find(|own| is_alike(own, wanted)).cloned();
         if finding_in(&result).is_none() {
             console::note(&format!(
-                "{change}, and this seed no longer shows that problem ({rule}); searching up to {} runs of {path} for it, for {:?} at most",
+                "{change}, and this seed no longer shows that problem ({title}); searching up to {} runs of {path} for it, for {:?} at most",
                 again::RUNS,
                 again::TIME
             ));
@@ -200,7 +201,7 @@ impl SingleRun {
         {
             console::warning(&format!(
                 "{change}, and this seed no longer shows its problem ({}). Without a seed, `raftlab replay` searches for the first problem",
-                before.rule
+                title(&before.rule)
             ));
         }
         let has_changed = self.problem.as_ref().is_some_and(|problem| run.digest != problem.result.run.digest);

@@ -1,71 +1,103 @@
-//! `raftlab test` with a baseline: plays the tests, and compares them with saved results, or saves their results.
+//! Compares the runs of `raftlab test` with saved results, or saves their results.
 
 use std::path::Path;
 
-use super::run_iterations;
 use crate::analysis::compare::{
-    Baseline, BaselineBuilder, BaselineError, CampaignComparison, ExampleRuns, check, compare,
+    Baseline, BaselineBuilder, BaselineError, CampaignComparison, ExampleRuns, Thresholds, check, compare,
 };
+use crate::commands::campaign::history::HistoryStore;
 use crate::commands::campaign::plan::Plan;
-use crate::commands::campaign::recorder::{AttemptedExtent, CampaignRecorder, CommandOutcome};
-use crate::commands::campaign::steps::PreparedCampaign;
+use crate::commands::campaign::recorder::CampaignRecorder;
 use crate::commands::campaign::thresholds;
 use crate::lang::source::{FunctionHashes, UsedFiles};
 use crate::project::error::CommandError;
 use crate::project::options::BaselineArgs;
-use crate::report::console;
-use crate::runner::{CampaignManifest, RuleSettings, RunResult, StoredCampaign};
+use crate::report::Notice;
+use crate::runner::{CampaignManifest, CampaignResults, RuleSettings, RunResult, StoredCampaign};
 use crate::tester::rules::RuleSet;
 
 /// The name of the current campaign in messages.
 pub(crate) const HERE: &str = "this campaign";
 
-pub(crate) fn run(plan: Plan, args: &BaselineArgs) -> Result<CommandOutcome, CommandError> {
-    let prepared = PreparedCampaign::new(plan)?;
-    // A wrong baseline must not leave an empty folder behind.
-    let thresholds = thresholds::read(args.gate.as_deref(), prepared.plan.solution.sources().as_deref())?;
-    let baseline = args.baseline.as_deref().map(|path| open_for(&prepared.plan, path)).transpose()?;
-    if let Some(path) = &args.save_baseline {
-        make_room_for(path)?;
+/// The runs of a campaign with `--baseline` or `--save-baseline`.
+pub(super) struct BaselineRuns {
+    args: BaselineArgs,
+    thresholds: Thresholds,
+    /// With its name in messages.
+    baseline: Option<(Baseline, String)>,
+    played: BaselineBuilder,
+    examples: ExampleRuns,
+}
+
+impl BaselineRuns {
+    /// Returns none without these options.
+    pub(super) fn open(plan: &Plan, args: BaselineArgs) -> Result<Option<BaselineRuns>, CommandError> {
+        if !args.is_used() {
+            return Ok(None);
+        }
+        let thresholds = thresholds::read(args.gate.as_deref(), plan.solution.sources().as_deref())?;
+        let baseline = args.baseline.as_deref().map(|path| open_for(plan, path)).transpose()?;
+        if let Some(path) = &args.save_baseline {
+            make_room_for(path)?;
+        }
+        let played = BaselineBuilder::new(plan.manifest());
+        Ok(Some(BaselineRuns { args, thresholds, baseline, played, examples: ExampleRuns::default() }))
     }
 
-    let (mut played, mut examples) = (BaselineBuilder::new(prepared.plan.manifest()), ExampleRuns::default());
-    let mut collect = |result: &RunResult| {
-        played.add_run(result);
-        if args.allow_known {
-            examples.add(result);
+    pub(super) fn add(&mut self, result: &RunResult) {
+        self.played.add_run(result);
+        if self.args.allow_known {
+            self.examples.add(result);
         }
-    };
-    let (campaign, start) = prepared.open(&mut collect)?;
-    let (mut recorder, progress) = CampaignRecorder::begin(&campaign.plan, start);
-    let (mut finished, lines) = run_iterations(&campaign, progress, &mut recorder, &mut collect)?;
-    recorder.reporter.bar().finish_and_clear();
-    let played = with_program(&played, &campaign.plan);
+    }
 
-    let (mut comparison, mut has_same_code) = (None, false);
-    if let Some((baseline, name)) = &baseline {
-        if finished.summary.is_incomplete() {
+    /// Marks the regressions in the results. Also returns whether both sides are known to have the same code.
+    pub(super) fn compare(
+        &self,
+        plan: &Plan,
+        results: &mut CampaignResults,
+        recorder: &mut CampaignRecorder,
+    ) -> Option<(CampaignComparison, bool)> {
+        let (baseline, name) = self.baseline.as_ref()?;
+        if results.is_incomplete() {
             // The missing runs could be those that have become worse.
-            console::warning(&format!("not compared with {name}: the campaign is incomplete"));
-        } else {
-            let compared = compare([baseline, &played], [name, HERE], &thresholds, args.allow_known);
-            comparison = recorder.unless_failed(compared.map_err(CommandError::usage));
-            has_same_code = baseline.program.has_code_of(&played.program);
+            plan.reporter.notice(Notice::IncompleteComparison { baseline: name.clone() });
+            return None;
         }
+        let played = with_program(&self.played, plan);
+        let compared = compare([baseline, &played], [name, HERE], &self.thresholds, self.args.allow_known);
+        let comparison = recorder.unless_failed(plan, compared.map_err(CommandError::usage))?;
+        self.examples.mark_regressions(&comparison, results);
+        recorder.store(plan, |stored| stored.set_regressions(results));
+        Some((comparison, baseline.program.has_code_of(&played.program)))
     }
-    // The comparison decides which runs show the problems, so it comes before the search for their lines.
-    if let Some(comparison) = &comparison {
-        examples.mark_regressions(comparison, &mut finished.summary);
-    }
-    recorder.store(|results| results.set_regressions(&finished.summary));
-    recorder.locate(&campaign, &mut finished.summary, lines);
 
-    let mut outcome = recorder.conclude(campaign, finished, AttemptedExtent::Whole);
-    if let Some(path) = &args.save_baseline {
-        let saved = save_if_complete(played, &outcome, path);
-        outcome.recorder.unless_failed(saved);
+    pub(super) fn save(
+        &self,
+        plan: &Plan,
+        results: &CampaignResults,
+        history: &HistoryStore,
+    ) -> Result<(), CommandError> {
+        let Some(path) = &self.args.save_baseline else { return Ok(()) };
+        if results.is_incomplete() {
+            plan.reporter.notice(Notice::IncompleteBaseline(path.clone()));
+            return Ok(());
+        }
+        let mut played = with_program(&self.played, plan);
+        played.program.known_problems = history.known_findings();
+        if played.named_functions().next().is_none() {
+            played.program.functions = FunctionHashes::default();
+        }
+        played.write(path).map_err(|error| CommandError::environment(format!("cannot save the baseline: {error}")))?;
+        if !played.program.known_problems.is_empty() {
+            plan.reporter
+                .notice(Notice::BaselineHasKnownProblems(played.program.known_problems.iter().cloned().collect()));
+        }
+        if played.failed() > 0 {
+            plan.reporter.notice(Notice::BaselineHasFailures(played.failed() as u64));
+        }
+        Ok(())
     }
-    Ok(CommandOutcome { comparison, has_same_code, ..outcome })
 }
 
 /// Opens a baseline, and checks that the planned campaign can be compared with it. Also returns its name in messages.
@@ -103,36 +135,6 @@ pub(in crate::commands) fn with_program(runs: &BaselineBuilder, plan: &Plan) -> 
         }
     }
     played
-}
-
-fn save_if_complete(mut played: Baseline, outcome: &CommandOutcome, path: &Path) -> Result<(), CommandError> {
-    if outcome.finished.summary.is_incomplete() {
-        console::warning(&format!("{} is not written: the campaign is incomplete", path.display()));
-        return Ok(());
-    }
-    played.program.known_problems = outcome.recorder.history.known_findings();
-    if played.named_functions().next().is_none() {
-        played.program.functions = FunctionHashes::default();
-    }
-    save(&played, path)
-}
-
-fn save(played: &Baseline, path: &Path) -> Result<(), CommandError> {
-    played.write(path).map_err(|error| CommandError::environment(format!("cannot save the baseline: {error}")))?;
-    let known = Vec::from_iter(played.program.known_problems.iter().map(String::as_str));
-    if !known.is_empty() {
-        console::note(&format!(
-            "the baseline also records the known problems from your problem history: {}",
-            known.join(", ")
-        ));
-    }
-    let failed = played.failed();
-    if failed > 0 {
-        console::warning(&format!(
-            "{failed} runs of the baseline failed: with --allow-known, these failures will not count as regressions"
-        ));
-    }
-    Ok(())
 }
 
 /// Compares two finished campaigns. `names` are their names in messages. Also returns the second campaign's manifest.

@@ -16,7 +16,7 @@ use crate::project::error::{CommandError, Exit};
 use crate::project::output;
 use crate::project::solution::BuiltIn;
 use crate::report::console;
-use crate::report::{Diagram, DiagramSink, failure_line};
+use crate::report::{Diagram, DiagramSink, failure_title};
 use crate::runner::{Run, lines_of, write_whole};
 use crate::sim::base::Instant;
 use crate::sim::trace::parse::TraceLine;
@@ -90,7 +90,7 @@ fn draw(single: &SingleRun, run: Run, recording: DiagramSink, target: &PageDesti
     console::say(&if result.run.outcome.passed() {
         format!("passed {}, seed {}", result.test.path(), result.seed)
     } else {
-        failure_line(&result)
+        failure_title(&result, &diagnosis)
     });
     single.solution.say_if_reference();
     let diagram =

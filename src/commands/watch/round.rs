@@ -235,8 +235,8 @@ impl WatchRound {
     }
 
     fn show_cause(&mut self, verdict: &Verdict<'_>, replay: &ReplayCommand) {
-        self.status.cause =
-            Some(ProblemPage::new(self.task.width, &self.plan.solution.listing()).first_problem(verdict, replay));
+        let page = ProblemPage::new(&self.plan.solution.listing()).with_width(self.task.width);
+        self.status.cause = page.early_problem(verdict, replay).map(|report| report.text);
     }
 
     fn wait(&mut self, entry: &HistoryEntry) {
@@ -276,7 +276,7 @@ impl WatchRound {
     ) -> Result<DiagnosedResults, CommandError> {
         self.tracker = self.history.tracker(&self.plan);
         let summary = self.run_campaign(revisit, goes_on)?;
-        let changes = self.history.conclude(&mut self.tracker, &summary, &self.plan, false, false);
+        let changes = self.history.conclude(&mut self.tracker, &Verdict::of_runs(&summary), &self.plan, false, false);
         for changed in changes.earlier.iter().chain(&changes.current) {
             if matches!(
                 changed.change,

@@ -11,7 +11,8 @@ use std::time::{Duration, SystemTime};
 use crossbeam::channel::select;
 
 use super::args::WatchArgs;
-use crate::commands::campaign::args::{CampaignArgs, KeptTraces, TestArgs};
+use crate::commands::campaign::args::{CampaignArgs, KeptTraces};
+use crate::commands::campaign::resolve::{CampaignCommand, CampaignRequest, pattern, resolve};
 use crate::commands::watch::round::{self, RoundSettings};
 use crate::commands::watch::saves::SaveEvents;
 use crate::lang::go::GoSolution;
@@ -45,7 +46,7 @@ pub(crate) fn run(args: WatchArgs, arguments: &[OsString], own: BuiltIn<'_>) -> 
     let title = format!("raftlab watch {}", args.names.join(" "));
     let polls = args.poll;
     let args = check_args(args);
-    let of_crate = if args.campaign.solution.go.is_some() {
+    let of_crate = if args.solution.go.is_some() {
         None
     } else if own.is_reference() {
         crate_here()?
@@ -57,11 +58,7 @@ pub(crate) fn run(args: WatchArgs, arguments: &[OsString], own: BuiltIn<'_>) -> 
         if let Some(folder) = of_crate.filter(|_| !forward::is_forwarded()) {
             return Err(forward::build(&folder, BuildMessages::Errors)?.take_over(arguments, MessageFormat::Json));
         }
-        let plan = crate::commands::campaign::resolve::resolve(
-            args,
-            crate::commands::campaign::resolve::CampaignCommand::Check,
-            own,
-        )?;
+        let plan = resolve(CampaignRequest::new(CampaignCommand::Check, args), own)?;
         if plan.solution.reference_note().is_some() {
             return Err(CommandError::usage("this directory no longer has a solution; restore its files"));
         }
@@ -71,22 +68,22 @@ pub(crate) fn run(args: WatchArgs, arguments: &[OsString], own: BuiltIn<'_>) -> 
     let program = std::env::current_exe()
         .map_err(|error| CommandError::environment(format!("cannot find this program's own file: {error}")))?;
     // No save repairs a wrong command line.
-    let filter = args.campaign.filter.as_deref().map(crate::commands::campaign::resolve::pattern).transpose()?;
+    let filter = args.filter.as_deref().map(pattern).transpose()?;
     if let Some(folder) = of_crate {
         let watched = Crate::open(&folder)?;
-        let saves = SaveEvents::in_crate(&watched, &args.campaign.lab.labs, polls)?;
+        let saves = SaveEvents::in_crate(&watched, &args.lab.labs, polls)?;
         // A save would kill the first build, which takes minutes. If it fails, the first round shows why.
         watched.announce_build();
         let _ = watched.build(BuildMessages::All);
         return repeat_rounds(&program, &title, &saves, &mut |_| {});
     }
-    let Some(solution) = solution(&args.campaign.solution)?.filter(|_| own.is_raftlab) else {
+    let Some(solution) = solution(&args.solution)?.filter(|_| own.is_raftlab) else {
         return Err(CommandError::usage(
             "`raftlab watch` needs a solution: run it inside your Rust crate or Go lab repository, or name a Go solution with --go",
         ));
     };
-    find_solution(&args.campaign.solution, own)?.select(&args.campaign.lab, &args.campaign.names, filter.as_ref())?;
-    let saves = SaveEvents::in_go(solution.root(), &args.campaign.lab.labs, polls)?;
+    find_solution(&args.solution, own)?.select(&args.lab, &args.names, filter.as_ref())?;
+    let saves = SaveEvents::in_go(solution.root(), &args.lab.labs, polls)?;
     repeat_rounds(&program, &title, &saves, &mut leftovers_of_go(&solution)?)
 }
 
@@ -161,11 +158,11 @@ fn repeat_rounds(
 }
 
 /// Returns the arguments of the `raftlab check` that each round resembles.
-fn check_args(WatchArgs { names, filter, jobs, go, rules, lab, poll: _ }: WatchArgs) -> TestArgs {
-    let mut args = TestArgs::defaults();
-    args.campaign = CampaignArgs { names, filter, jobs, rules, lab, traces: KeptTraces::None, ..args.campaign };
-    args.campaign.solution.go = go;
-    args.campaign.lab.take_files(&mut args.campaign.names);
-    args.campaign.names = split_lists(&args.campaign.names);
+fn check_args(WatchArgs { names, filter, jobs, go, rules, lab, poll: _ }: WatchArgs) -> CampaignArgs {
+    let mut args =
+        CampaignArgs { names, filter, jobs, rules, lab, traces: KeptTraces::None, ..CampaignArgs::defaults() };
+    args.solution.go = go;
+    args.lab.take_files(&mut args.names);
+    args.names = split_lists(&args.names);
     args
 }

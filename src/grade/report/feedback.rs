@@ -15,7 +15,7 @@ use crate::analysis::diagnosis::{DiagnosedResults, Diagnosis};
 use crate::grade::auto::{FIRST_RUNS, MOST_RUNS};
 use crate::grade::{BugCost, Grade, GradingState, TestScore};
 use crate::report::ReplayCommand;
-use crate::report::description::{FindingDescription, usual_bugs};
+use crate::report::description::{DetailLevel, FindingDescription, usual_bugs};
 use crate::report::input::BLOCK_MAX;
 use crate::report::plain::{clipped, plain, rule_name};
 use crate::report::units::count;
@@ -94,7 +94,7 @@ impl<'a> FeedbackWriter<'a> {
         let Some(finding) = result.run.outcome.finding() else { return String::new() };
         self.described.extend(key(result).map(|key| (key, result.test.path())));
         let description = FindingDescription::of(result, finding, self.summary.diagnosis_of(result));
-        let mut told = clipped(&plain(&description.body()), BLOCK_MAX);
+        let mut told = clipped(&plain(&description.body(DetailLevel::Full)), BLOCK_MAX);
         told.push_str(&usual_bugs(&self.mistakes.new_ones(result, self.summary), &result.wording));
         self.framed(result, mark, &told)
     }
@@ -104,8 +104,12 @@ impl<'a> FeedbackWriter<'a> {
         let Some(finding) = result.run.outcome.finding() else { return String::new() };
         let description = FindingDescription::of(result, finding, const { &Diagnosis::UNKNOWN });
         plain(&match mark.grading.seeds {
-            SeedSource::Public => format!("{}\n{told}  repeat  {}\n", description.head(), self.replay.of_run(result)),
-            SeedSource::Secret => format!("{}\n{told}", description.title()),
+            SeedSource::Public => {
+                format!("{}\n{told}  repeat  {}\n", description.run_line(), self.replay.of_run(result))
+            }
+            SeedSource::Secret => {
+                format!("{}\n{told}", FindingDescription { is_secret: true, ..description }.run_line())
+            }
         })
     }
 }

@@ -177,7 +177,7 @@ impl<W: Write> JsonLinesWriter<W> {
             "duty": step.map(|step| step.duty.name()),
             "certainty": step.map(|step| step.certainty),
             "values": step.map_or(&[][..], |step| &step.values),
-            "headline": headline(problem),
+            "headline": headline(&lead.finding, diagnosis, &lead.result.wording.terms),
             "facts": lead.finding.evidence,
             "evidence": lead.result.wording.terms.sentences(&lead.finding.evidence),
             "hint": hint(&lead.result, &lead.finding, diagnosis).map(|bug| &bug.id),

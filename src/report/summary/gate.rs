@@ -10,10 +10,9 @@ use crate::analysis::compare;
 use crate::analysis::compare::{
     CampaignComparison, ChangeCoverage, Judgement, JudgementKind, MetricComparison, TestComparison,
 };
-use crate::analysis::diagnosis::{Problem, ProblemId};
+use crate::analysis::diagnosis::{Problem, ProblemId, title_of};
 use crate::analysis::verdict::{CampaignStatus, Verdict};
-use crate::report::headline::title;
-use crate::report::list::{ReplayHint, row_of};
+use crate::report::list::ProblemList;
 use crate::report::plain::line;
 use crate::report::side_by_side;
 use crate::report::units::count;
@@ -171,12 +170,13 @@ impl GateChanges<'_> {
     }
 
     /// Lists the problems from the place `first` on, in groups.
-    pub(super) fn problems(&self, verdict: &Verdict<'_>, first: usize, repeat: ReplayHint) -> String {
+    pub(super) fn problems(&self, list: ProblemList<'_>, first: usize) -> String {
+        let verdict = list.verdict;
         let [mut new, mut undecided, mut unwritten, mut reported, mut old] = [const { Vec::new() }; 5];
         for (place, problem) in verdict.problems.iter().enumerate().skip(first) {
             let is_new =
                 self.has_kind(problem, JudgementKind::NewProblem) || self.has_kind(problem, JudgementKind::Accepted);
-            let list = if !is_new && self.has_kind(problem, JudgementKind::UndecidedProblem) {
+            let group = if !is_new && self.has_kind(problem, JudgementKind::UndecidedProblem) {
                 &mut undecided
             } else if problem.is_regression() || is_new {
                 &mut new
@@ -187,7 +187,7 @@ impl GateChanges<'_> {
             } else {
                 &mut old
             };
-            list.push(row_of(verdict, place, repeat));
+            group.push(list.row(place));
         }
         let remain = if old.len() == 1 { "remains" } else { "remain" };
         let lists = [
@@ -266,7 +266,5 @@ fn place_of(row: &MetricComparison, verdict: &Verdict<'_>) -> Option<usize> {
 
 /// The names of checks, such as `one`, mean nothing to most readers.
 fn name_of_problem(name: &str) -> String {
-    let has_title =
-        crate::tester::cluster::Check::named(name).is_some() || crate::tester::rules::rule_named(name).is_some();
-    if has_title { title(name) } else { line(name) }
+    title_of(name).unwrap_or_else(|| line(name))
 }

@@ -7,13 +7,13 @@
 //! | `parts` | How far each part is, for a check |
 //! | `gate` | What has become worse or better, for a gate |
 //! | `change` | Which code has changed, and which runs have executed it |
-//! | `problem` | One problem, which `watch` and `replay` show, too |
+//! | `table` | The table of tests |
 //! | `next` | The commands to run next |
 
 mod change;
 pub(super) mod gate;
 pub(super) mod next;
 pub(super) mod parts;
-pub(super) mod problem;
 pub(super) mod results;
 pub(super) mod screen;
+mod table;

@@ -1,7 +1,5 @@
 //! The commands with which a summary ends.
 
-use colored::Colorize as _;
-
 use crate::analysis::history::{ChangedProblem, ProblemChange};
 use crate::analysis::verdict::Verdict;
 use crate::report::replay::{program, quoted};
@@ -37,29 +35,23 @@ impl NextGate {
 }
 
 impl NextSteps<'_> {
-    /// Returns the commands that tell more about the problem at `place`, each with its effect.
-    pub(super) fn about_problems(&self, verdict: &Verdict<'_>, place: usize, replay: &ReplayCommand) -> Vec<String> {
-        let first = verdict.problems.get(place).filter(|first| !first.is_unwritten());
-        let question = first
-            .and_then(|first| SuggestedQuery::about(&first.lead().result, &first.lead().finding, first.diagnosis()));
+    /// Returns the one command that tells most about the problem at `place`.
+    pub(super) fn about_problem(&self, verdict: &Verdict<'_>, place: usize, replay: &ReplayCommand) -> Option<String> {
+        let problem = verdict.problems.get(place).filter(|problem| !problem.is_unwritten())?;
+        let result = &problem.lead().result;
+        let query = SuggestedQuery::about(result, &problem.lead().finding, problem.diagnosis());
         let Some(options) = self.solution_options else {
-            let asked =
-                question.map(|question| format!(" {} {}", question.options, question.position)).unwrap_or_default();
-            return Vec::from_iter(first.map(|first| replay.of_run(&first.lead().result) + &asked));
+            // The report has the command for the run alone.
+            let SuggestedQuery { options, position, effect } = query?;
+            return Some(format!("To {effect}: {} {options} {position}", replay.of_run(result)));
         };
         let number = if place == 0 { String::new() } else { format!(" {}", place + 1) };
-        let replay = command(&format!("replay{number}"), options);
-        let mut commands = Vec::new();
-        commands.extend(first.map(|_| (replay.clone(), "print its run; `view` draws it")));
-        commands.extend(question.map(|question| (format!("{replay} {}", question.options), question.effect)));
-        let is_open = |one: &ChangedProblem| {
-            !matches!(one.change, Some(ProblemChange::Fixed { .. } | ProblemChange::TestChanged))
-        };
-        if verdict.problems.len() > 1 || verdict.changes.earlier.iter().any(is_open) {
-            commands.push((command("problems", options), "list all open problems"));
-        }
-        let longest = commands.iter().map(|(command, _)| command.chars().count()).max().unwrap_or_default();
-        commands.iter().map(|(command, effect)| format!("{command:longest$}   {}", effect.dimmed())).collect()
+        Some(match query {
+            Some(query) => {
+                format!("To {}: {} {}", query.effect, command(&format!("replay{number}"), options), query.options)
+            }
+            None => format!("To see a diagram of its run: {}", command(&format!("view{number}"), options)),
+        })
     }
 
     /// Returns whether more runs could confirm the fix of an earlier problem.

@@ -7,7 +7,8 @@ use indicatif::HumanBytes;
 
 use crate::analysis::verdict::{CampaignStatus, Verdict};
 use crate::report::ReplayCommand;
-use crate::report::limits::{disabled_rules, limits, special_runs, unmeasured_limits};
+use crate::report::Verbosity;
+use crate::report::limits::{disabled_rules, limits, special_runs, unexercised_part, unmeasured_limits};
 use crate::report::pairs::{pairs_table, situations};
 use crate::report::replay::{program, quoted};
 use crate::report::shortfalls::shortfalls;
@@ -17,7 +18,7 @@ use crate::runner::{CampaignResults, TraceDir};
 use crate::tester::rules::RuleSet;
 
 /// Maximum number of failing tests that a summary names.
-const NAMED: usize = 3;
+const NAMED: usize = 8;
 
 #[derive(Clone, Copy)]
 pub(crate) struct SummaryResults<'a> {
@@ -27,43 +28,34 @@ pub(crate) struct SummaryResults<'a> {
     /// The number of runs that an earlier command has stored, and the real time of the others.
     pub(crate) time: Option<(u64, Duration)>,
     pub(crate) traces: Option<&'a TraceDir>,
-    pub(crate) verbose: bool,
+    pub(crate) verbosity: Verbosity,
 }
 
 impl SummaryResults<'_> {
-    /// Returns the lines for readers who want to know more: the failure rates, the digest, the traces and the blind rules.
-    pub(in crate::report) fn details(&self) -> Vec<String> {
+    /// Returns the lines that follow the table: the digest, the traces, and what was special about the runs.
+    pub(super) fn details(&self) -> Vec<String> {
         let summary = self.verdict.summary;
-        let mut lines = Vec::from_iter(rates(summary));
-        if self.verbose {
+        let mut lines = Vec::new();
+        if self.verbosity.is_verbose {
+            lines.extend(rates(summary));
             lines.extend(pairs_table(summary.measured.pairs));
             lines.extend(situations(summary.measured.pairs, summary.measured.aims));
-        }
-        if !self.has_room_for_worst_runs() {
-            let all = limits(summary, self.rules);
-            let commands = Vec::from_iter(all.iter().flat_map(|limit| limit.commands(summary, self.replay)));
-            lines.extend((!commands.is_empty()).then(|| "the most heartbeats and the slowest re-election:".to_owned()));
-            lines.extend(commands);
+            lines.extend(disabled_rules(summary, self.rules));
+        } else {
+            lines.extend(unexercised_part(summary));
         }
         lines.extend(special_runs(summary));
         lines.push(format!("seed {}, digest {}", summary.seed, summary.digest()));
         lines.extend(self.traces.map(|traces| trace_lines(traces, summary)).unwrap_or_default());
-        lines.extend(disabled_rules(summary, self.rules));
-        lines.extend(summary.differences.sentences().iter().map(|sentence| sentence.yellow().to_string()));
         lines
     }
 
-    /// Their commands take up to six rows, which a small terminal needs for the first problem.
-    fn has_room_for_worst_runs(&self) -> bool {
-        self.verdict.problems.is_empty()
-    }
-
     /// Returns the results of a command that gives each test the same number of runs.
-    pub(in crate::report) fn by_runs(&self) -> Vec<String> {
+    pub(super) fn by_runs(&self) -> Vec<String> {
         let mut lines = vec![self.runs_line()];
         lines.extend(verdicts(self.verdict));
         lines.extend(self.failing());
-        lines.extend(self.limits(self.has_room_for_worst_runs()));
+        lines.extend(self.limits());
         lines.extend(self.shortfalls());
         lines
     }
@@ -72,13 +64,13 @@ impl SummaryResults<'_> {
     pub(super) fn by_tests(&self, names_failures: bool) -> Vec<String> {
         let mut lines = vec![passing_tests(self.verdict.summary).bold().to_string()];
         lines.extend(if names_failures { self.failing() } else { Vec::new() });
-        lines.extend(self.limits(self.verbose && self.has_room_for_worst_runs()));
+        lines.extend(self.limits());
         lines.extend(self.shortfalls());
         lines
     }
 
     /// Returns the line that scripts match, such as `4000 runs passed, 0 failed in 63.0 s`.
-    pub(in crate::report) fn runs_line(&self) -> String {
+    pub(super) fn runs_line(&self) -> String {
         let Verdict { summary, status, .. } = self.verdict;
         let time = self.time.map(|(before, elapsed)| pace(summary.run_count(), before, elapsed)).unwrap_or_default();
         let has_only_test_failures = summary.tests.iter().all(|test| test.failed() == test.checks_failed());
@@ -91,7 +83,7 @@ impl SummaryResults<'_> {
         format!("{}{comma}{time}{note}", if is_good { text.green() } else { text.red() })
     }
 
-    pub(in crate::report) fn shortfalls(&self) -> Vec<String> {
+    pub(super) fn shortfalls(&self) -> Vec<String> {
         shortfalls(self.verdict).iter().map(|line| format!("{} {line}", "error:".red().bold())).collect()
     }
 
@@ -99,11 +91,11 @@ impl SummaryResults<'_> {
         course_failures(self.verdict.summary, NAMED).iter().map(|line| line.red().to_string()).collect()
     }
 
-    fn limits(&self, with_worst_runs: bool) -> Vec<String> {
+    fn limits(&self) -> Vec<String> {
         let summary = self.verdict.summary;
         let mut lines = Vec::new();
         for limit in limits(summary, self.rules) {
-            let commands = if with_worst_runs { limit.commands(summary, self.replay) } else { Vec::new() };
+            let commands = if self.verbosity.is_verbose { limit.commands(summary, self.replay) } else { Vec::new() };
             lines.push(limit.line);
             lines.extend(commands);
         }
@@ -127,15 +119,17 @@ fn trace_lines(traces: &TraceDir, summary: &CampaignResults) -> Vec<String> {
         let (files, bytes) = traces.stored();
         lines.push(format!("traces in {} ({}, {})", folder.display(), count(files, "file"), HumanBytes(bytes)));
         if traces.compresses() && summary.failed() < summary.run_count() {
-            let search = format!("{} grep PATTERN {}", program(), quoted(&folder.display().to_string()));
-            lines.push(format!("search them with `{search}`; plain grep needs --plain-traces for runs that passed"));
+            // Without a directory, `grep` searches the newest campaign in raftlab-runs.
+            let is_found = folder.parent().is_some_and(|parent| parent.as_os_str() == "raftlab-runs");
+            let named = if is_found { String::new() } else { format!(" {}", quoted(&folder.display().to_string())) };
+            lines.push(format!("they are compressed, so search them with `{} grep PATTERN{named}`", program()));
         }
     }
     lines.extend(missing_traces(traces));
     lines
 }
 
-pub(in crate::report) fn missing_traces(traces: &TraceDir) -> Option<String> {
+pub(super) fn missing_traces(traces: &TraceDir) -> Option<String> {
     let runs = count(traces.left_out(), "run");
     let reason = if traces.is_disk_nearly_full() {
         "the disk is nearly full (`raftlab clean --results` removes earlier campaigns)"

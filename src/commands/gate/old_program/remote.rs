@@ -22,6 +22,7 @@ use crate::project::child::{ChildOutput, ChildProcess, request_of_parent, send_t
 use crate::project::dirs::revision::Checkout;
 use crate::project::error::{CommandError, Exit};
 use crate::project::output;
+use crate::report::Notice;
 use crate::runner::{
     CampaignEvent, CampaignListener, CampaignMode, CampaignProgress, CampaignSpec, PlannedTest, RunRecord, WorkUnits,
 };
@@ -109,7 +110,7 @@ impl OldCrate {
     /// Compiles the base with this `name`, and returns the paths of the planned tests that it can run.
     pub(crate) fn tests(&self, name: &str, checkout: &Checkout, plan: &Plan) -> Result<&[String], CommandError> {
         let built = self.built.get_or_init(|| {
-            plan.output.say(&format!("building {name}"));
+            plan.reporter.notice(Notice::BuildingBase(name.to_owned()));
             let built = revision::build(&self.files, checkout)?;
             let process = start(&built.program, checkout, plan, &BaseRequest::Tests)?;
             // A program that can run none of the tests refuses its command line.

@@ -2,19 +2,19 @@
 
 use std::ffi::OsString;
 
-use crate::commands::campaign::args::TestArgs;
+use super::args::TestArgs;
 use crate::commands::campaign::plan::Plan;
 use crate::report::{quoted, typed_program};
 
 /// The user's own arguments, because all options that change a run must be the same again.
-pub(crate) struct ResumeCommand {
+pub(super) struct ResumeCommand {
     arguments: Vec<String>,
     has_folder: bool,
 }
 
 impl ResumeCommand {
     /// Returns none if `--resume` conflicts with one of the options.
-    pub(crate) fn of(args: &TestArgs, arguments: &[OsString]) -> Option<ResumeCommand> {
+    pub(super) fn of(args: &TestArgs, arguments: &[OsString]) -> Option<ResumeCommand> {
         let arguments = arguments.iter().map(|word| word.to_str().map(str::to_owned)).collect::<Option<_>>()?;
         (args.failed.is_none() && args.campaign.coverage.is_none())
             .then_some(ResumeCommand { arguments, has_folder: args.campaign.out.is_some() })

@@ -3,14 +3,13 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use clap::Parser as _;
-
 use super::args::TestArgs;
+use crate::commands::campaign::args::StoredOptions;
 use crate::project::dirs::history::newest_campaign;
 use crate::project::dirs::runs::RUNS;
 use crate::project::error::CommandError;
-use crate::project::options::{LabArgs, PartitionOption, RulesArgs, SeedChoice, SolutionArgs};
-use crate::report::count;
+use crate::project::options::{PartitionOption, SeedChoice, SolutionArgs};
+use crate::report::Notice;
 use crate::runner::{PlannedTest, RuleSettings, Slice, StoreError, StoredCampaign};
 use crate::sim::base::Seed;
 
@@ -19,30 +18,6 @@ pub(crate) struct EarlierFailures {
     campaign: StoredCampaign,
     /// Failed runs. Each is a test's index in that campaign, and an iteration.
     failures: BTreeSet<(usize, u64)>,
-}
-
-/// Parses the options that a campaign has stored about its implementation, labs and rules.
-#[derive(clap::Parser)]
-pub(in crate::commands) struct StoredOptions {
-    #[command(flatten)]
-    pub(in crate::commands) solution: SolutionArgs,
-
-    #[command(flatten)]
-    pub(in crate::commands) lab: LabArgs,
-
-    #[command(flatten)]
-    pub(in crate::commands) rules: RulesArgs,
-}
-
-impl StoredOptions {
-    pub(in crate::commands) fn of(
-        StoredCampaign { folder, manifest }: &StoredCampaign,
-    ) -> Result<StoredOptions, CommandError> {
-        StoredOptions::try_parse_from([&"raftlab".to_owned()].into_iter().chain(&manifest.options)).map_err(|_| {
-            let (folder, options) = (folder.display(), manifest.options.join(" "));
-            CommandError::usage(format!("cannot repeat the campaign in {folder}: its options were {options}"))
-        })
-    }
 }
 
 impl EarlierFailures {
@@ -104,7 +79,7 @@ impl EarlierFailures {
         args.campaign.seed = args.campaign.seed.or(Some(SeedChoice::Given(manifest.seed())));
         args.campaign.check_determinism |= manifest.determinism_checked;
         if manifest.slice() != Slice::WHOLE {
-            args.campaign.partition = args.campaign.partition.or(Some(PartitionOption::Given(manifest.slice())));
+            args.split.partition = args.split.partition.or(Some(PartitionOption::Given(manifest.slice())));
         }
         Ok(())
     }
@@ -188,15 +163,12 @@ impl EarlierFailures {
         CommandError::usage(format!("cannot repeat the failures in {folder} first: {why}"))
     }
 
-    /// Returns a note for the user. `first` is the number of earlier failures that are played first.
-    pub(super) fn note(&self, first: usize) -> String {
-        let (folder, failed) = (self.campaign.folder.display(), self.failures.len());
-        let what = format!("{} failed in {folder}", count(failed as u64, "run"));
-        match first {
-            _ if failed == 0 => format!("nothing failed in {folder}"),
-            0 => format!("{what}, but none of them is selected"),
-            first if first == failed => format!("{what}; repeating them first"),
-            first => format!("{what}; repeating the selected ones first: {first}"),
+    /// `first` is the number of earlier failures that are played first.
+    pub(super) fn notice(&self, first: usize) -> Notice {
+        Notice::EarlierFailures {
+            folder: self.campaign.folder.clone(),
+            failed: self.failures.len() as u64,
+            first: first as u64,
         }
     }
 }
