@@ -7,6 +7,7 @@
 //! | `campaign` | The arguments, the plan and the steps of `test`, `check` and `gate` |
 //! | `conclusion` | Their summary, their reports and their exit code |
 //! | `single_run` | The run that `replay`, `shrink` and `view` repeat |
+//! | `open_problems` | The problems of the last results, which have numbers, and the earlier ones |
 //! | `queries` | `replay --writes`, `--code`, `--line` and `--goroutines`, which `view` also uses |
 //! | `traces` | Finds stored traces for `grep` and `show`, and filters their lines |
 //! | `colour` | `--color` |
@@ -24,6 +25,7 @@ pub(crate) mod grep;
 pub(crate) mod list;
 pub(crate) mod merge;
 pub(crate) mod new;
+mod open_problems;
 pub(crate) mod problems;
 mod queries;
 pub(crate) mod replay;

@@ -2,7 +2,7 @@
 
 use super::replay::quoted;
 use crate::analysis::diagnosis::Diagnosis;
-use crate::runner::{DEADLOCK, Finding, RunResult};
+use crate::runner::{Finding, RunResult};
 use crate::sim::evidence::Fact;
 use crate::tester::rules::RuleTopic;
 
@@ -24,7 +24,7 @@ impl SuggestedQuery {
         }
         let at = diagnosis.locations.first()?.at.or(finding.at)?;
         let is_blocked =
-            finding.rule == DEADLOCK || finding.evidence.iter().any(|fact| matches!(fact, Fact::WaitsWithLock { .. }));
+            finding.is_blockage() || finding.evidence.iter().any(|fact| matches!(fact, Fact::WaitsWithLock { .. }));
         if is_blocked || finding.has_open_call() && diagnosis.step.is_none() {
             let position = format!("--to {}", finding.at?);
             return Some(SuggestedQuery {

@@ -49,7 +49,7 @@ pub(crate) use run::enforcer::RuleSettings;
 pub(crate) use run::execute::{FinalState, run_once, run_recorded, run_until};
 pub(crate) use run::finding_line::{CITED, failure_in, is_finding_line};
 pub(crate) use run::goroutines::stalling;
-pub(crate) use run::outcome::{DEADLOCK, Finding, NOT_WRITTEN, RunOutcome};
+pub(crate) use run::outcome::{Finding, NOT_WRITTEN, RunOutcome};
 pub(crate) use run::panics::with_backtraces;
 pub(crate) use run::run_result::{Run, StepTimeout};
 pub(crate) use run::step_checker::StepChecker;

@@ -1,4 +1,4 @@
-//! Checks the order of directories in `ARCHITECTURE.md`, and three other rules about what a source file may use.
+//! Checks the order of directories in `ARCHITECTURE.md`, and four other rules about what a source file may use.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -87,6 +87,18 @@ fn only_reports_and_commands_print() {
         if !PRINTERS.iter().any(|printer| file.starts_with(printer)) {
             for path in paths_in(&text) {
                 assert!(!prints.is_match(&path.text), "src/{file} uses {}", path.text);
+            }
+        }
+    }
+}
+
+#[test]
+fn campaigns_only_print_through_the_reporter() {
+    let prints = regex::Regex::new(r"(^|::)(console::[a-z_]+|e?print(ln)?!)$").unwrap();
+    for directory in ["campaign", "check", "conclusion", "gate", "test"] {
+        for (file, text) in sources(&format!("src/commands/{directory}")) {
+            for path in paths_in(&text) {
+                assert!(!prints.is_match(&path.text), "src/commands/{directory}/{file} uses {}", path.text);
             }
         }
     }

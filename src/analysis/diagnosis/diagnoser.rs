@@ -8,7 +8,7 @@ use super::cause::causes;
 use super::chain::ProgressChain;
 use super::explainer::StepLocator;
 use super::hints::mistake_of_rule;
-use super::loss::{has_reached, loss_behind};
+use super::loss::{has_reached, losses_before};
 use super::named::is_race_in_encoder;
 use super::panic::PanicContext;
 use super::replay::{ReplayResult, StepsBeforeFinding};
@@ -153,11 +153,12 @@ impl Diagnoser<'_> {
             };
             let history = place.zip(replayed.as_ref().ok()).map(|(place, replayed)| &replayed.histories[place]);
             let is_mistake = diagnosis.unwritten.is_none() && finding.severity_in(&test.info).is_error();
-            match loss_behind(run, finding) {
-                Some(loss) if is_mistake && has_reached(loss, &diagnosis, history, self.listing) => {
+            let mut losses = losses_before(run, finding).into_iter();
+            match losses.find(|loss| is_mistake && has_reached(loss, &diagnosis, history, self.listing)) {
+                Some(loss) => {
                     self.with_loss(diagnosis, loss, test, replayed.as_ref().ok().and_then(|all| all.service.as_ref()))
                 }
-                _ => diagnosis,
+                None => diagnosis,
             }
         };
         let digest = replayed.as_ref().ok().filter(|_| !wanted.is_empty()).map(|replayed| replayed.digest);

@@ -3,7 +3,6 @@
 //! In Go, only the missed duty or the broken rule selects one. Where raftlab cannot read the steps, patterns in the evidence
 //! suggest some.
 
-use super::loss::loss_behind;
 use crate::analysis::diagnosis::stored::Diagnosis;
 use crate::lang::source::Listing;
 use crate::runner::{Finding, RunResult};
@@ -58,24 +57,26 @@ pub(crate) fn hint(result: &RunResult, finding: &Finding, diagnosis: &Diagnosis)
     if let Some(id) = &diagnosis.hint {
         return known_bugs().iter().find(|mistake| mistake.id == *id);
     }
-    // A wrong step says more than any guess, and a line more than a guess among several mistakes.
-    if !needs_patterns(&wording.terms, run.shown) || diagnosis.step.is_some() {
+    // A line says more than a guess among several mistakes.
+    let is_unclear = || !diagnosis.locations.is_empty() && likely(finding, test, &wording.terms, run.shown).len() > 1;
+    if !can_guess(result, finding, diagnosis) || is_unclear() {
         return None;
     }
-    let is_error = finding.severity_in(test).is_error();
-    let behind = loss_behind(run, finding).filter(|_| is_error).unwrap_or(finding);
-    if !diagnosis.locations.is_empty() && likely(behind, test, &wording.terms, run.shown).len() > 1 {
-        return None;
-    }
-    supported(behind, test, &wording.terms, run.shown)
+    supported(finding, test, &wording.terms, run.shown)
 }
 
 /// Returns the mistakes that a full report lists, the most likely one first.
 pub(crate) fn possible_bugs(result: &RunResult, finding: &Finding, diagnosis: &Diagnosis) -> Vec<&'static KnownBug> {
-    if needs_patterns(&result.wording.terms, result.run.shown) {
+    if can_guess(result, finding, diagnosis) {
         return likely(finding, &result.test, &result.wording.terms, result.run.shown);
     }
     hint(result, finding, diagnosis).into_iter().collect()
+}
+
+/// Patterns only see the finding, and not the lines that a replay has led to. So their guess could contradict those lines.
+fn can_guess(result: &RunResult, finding: &Finding, diagnosis: &Diagnosis) -> bool {
+    let has_lines_of_replay = !diagnosis.locations.is_empty() && finding.place.is_none();
+    needs_patterns(&result.wording.terms, result.run.shown) && diagnosis.step.is_none() && !has_lines_of_replay
 }
 
 /// Returns the mistakes that usually cause this finding in this test. The most likely one comes first. Equally likely

@@ -44,13 +44,14 @@ impl<'a> ProblemId<'a> {
         self.shares_step(other) || self.shares_mistake(other) || self.shares_wait(other) || has_same_symptom
     }
 
-    /// Returns whether calls hang at the same line for unknown reasons. Each test notices that with another check.
+    /// Returns whether calls hang in the same function for unknown reasons. Each test notices that with another check, and
+    /// each run ends at another line of the loop that retries.
     fn shares_wait(self, other: ProblemId<'_>) -> bool {
-        let wait = |id: ProblemId<'_>| {
-            let hangs = id.finding.has_open_call() && id.diagnosis.step.is_none();
-            id.diagnosis.locations.first().filter(|_| hangs).map(Location::location)
+        let hangs = |id: ProblemId<'_>| id.finding.has_open_call() && id.diagnosis.step.is_none();
+        let (Some(own), Some(theirs)) = (self.diagnosis.locations.first(), other.diagnosis.locations.first()) else {
+            return false;
         };
-        wait(self).is_some() && wait(self) == wait(other)
+        hangs(self) && hangs(other) && own.is_in_function_of(theirs)
     }
 
     /// Returns whether both have a wrong step in different functions, and these are proven or miss different duties.
@@ -235,16 +236,17 @@ mod tests {
     }
 
     #[test]
-    fn calls_that_wait_at_one_line_are_one_problem() {
+    fn calls_that_wait_in_one_function_are_one_problem() {
         let (client, called) = (crate::sim::base::ClientId::new(0), Default::default());
         let open = Fact::CallNotReturned { client, operation: "Get".to_owned(), key: "k".to_owned(), called };
         let [slow, stuck] = ["time limit", "open call"].map(|rule| Finding::new(rule, vec![open.clone()]));
-        let wait = |line| Diagnosis { step: None, ..step(Duty::Save, Certainty::Observed, "Get", line) };
-        let shares = |other, line| ProblemId::with(&slow, &wait(5)).shares_wait(ProblemId::with(other, &wait(line)));
-        let without_call = Finding::new("count", vec![]);
-        assert!(shares(&stuck, 5));
-        assert!(!shares(&stuck, 6));
-        assert!(!shares(&without_call, 5));
+        let wait = |function, line| Diagnosis { step: None, ..step(Duty::Save, Certainty::Observed, function, line) };
+        let shares = |other, function, line| {
+            ProblemId::with(&slow, &wait("Get", 5)).shares_wait(ProblemId::with(other, &wait(function, line)))
+        };
+        assert!(shares(&stuck, "Get", 5) && shares(&stuck, "Get", 6));
+        assert!(!shares(&stuck, "Put", 16));
+        assert!(!shares(&Finding::new("count", vec![]), "Get", 5));
     }
 
     #[test]

@@ -3,6 +3,7 @@
 use super::replay::StepsBeforeFinding;
 use super::tracer::{ObservableEffect, ServerStep};
 use crate::analysis::diagnosis::duty::Duty;
+use crate::analysis::diagnosis::location::Location;
 use crate::analysis::diagnosis::stored::Diagnosis;
 use crate::lang::source::{Listing, SourceLine};
 use crate::runner::{Finding, Run};
@@ -10,18 +11,26 @@ use crate::sim::base::SourceLocation;
 use crate::sim::evidence::Fact;
 use crate::tester::rules::{RuleTopic, properties};
 
-/// Returns the warning about a value that gob has lost before a finding that can follow from this.
-pub(crate) fn loss_behind<'a>(run: &'a Run, own: &Finding) -> Option<&'a Finding> {
+/// Returns the warnings about values that gob has lost before a finding that can follow from this.
+pub(super) fn losses_before<'a>(run: &'a Run, own: &Finding) -> Vec<&'a Finding> {
     let is_unrelated = own.is_only_traffic() || properties(&own.rule).is_some_and(|rule| rule.is_of_go());
     // The waiting goroutines are the proof of a deadlock.
     let is_unrelated = is_unrelated || own.evidence.iter().any(|fact| matches!(fact, Fact::NoticedBy { .. }));
     // What a clerk loses cannot make Raft break a rule.
     let is_of_raft = properties(&own.rule).is_some_and(|rule| !rule.is_about(RuleTopic::Service));
-    let mut earlier = run.also.iter().filter(|loss| !(is_of_raft && loss.servers.is_empty()));
-    earlier.find(|loss| !is_unrelated && loss.at <= own.at && loss.is_about(RuleTopic::Gob))
+    let mut losses = Vec::new();
+    for loss in run.also.iter().filter(|loss| loss.is_about(RuleTopic::Gob) && loss.at <= own.at) {
+        // A value of an unregistered type is not sent or saved at all, so it makes nothing too large.
+        let has_field = matches!(loss.evidence.first(), Some(Fact::ReplyReused { .. } | Fact::LowerCaseField { .. }));
+        let is_too_large = !has_field && own.is_about(RuleTopic::Sizes);
+        if !(is_unrelated || is_too_large || is_of_raft && loss.servers.is_empty()) {
+            losses.push(loss);
+        }
+    }
+    losses
 }
 
-/// Without a wrong step, it is enough that the value has been decoded, and that it can influence the server.
+/// Returns whether there is evidence that the lost value has led to the finding. Being lost earlier is no evidence.
 pub(super) fn has_reached(
     loss: &Finding,
     diagnosis: &Diagnosis,
@@ -49,19 +58,29 @@ pub(super) fn has_reached(
     if is_saved && !has_failed_there && !history.is_some_and(|history| history.activity.has_restored()) {
         return false;
     }
-    let Some(history) = history else { return true };
-    let Some(wrong) = history.wrong.iter().flatten().find(|wrong| Some(wrong.missed_duty()) == diagnosis.step) else {
-        return true;
+    let mut wrong_steps = history.into_iter().flat_map(|history| history.wrong.iter().flatten());
+    let Some((history, wrong)) = history.zip(wrong_steps.find(|wrong| Some(wrong.missed_duty()) == diagnosis.step))
+    else {
+        return has_failed_there || diagnosis.locations.iter().any(|line| uses_field(line, field, listing));
     };
     let has_decoded = match &encoder {
         _ if is_saved => wrong.step.boots(),
         Some(call) => has_message_of(&wrong.step, call, history),
         None => wrong.step.received_replies().next().is_some(),
     };
-    let reads = |line: SourceLine<'_>| line.syntax.reads.iter().any(|name| name == field) && !line.syntax.prints;
     // A field that gob has left out is zero. So a line that has read no zero has used another value of that name.
     let mut fitting = wrong.step.accesses.iter().filter(|access| access.was_zero || encoder.is_none());
-    has_decoded || fitting.any(|access| listing.line_at(&access.stack[0]).is_some_and(reads))
+    has_decoded || fitting.any(|access| listing.line_at(&access.stack[0]).is_some_and(|line| reads(&line, field)))
+}
+
+/// Returns whether the function around a line of a diagnosis reads the `field`.
+fn uses_field(location: &Location, field: &str, listing: &Listing) -> bool {
+    let Some(line) = listing.line_at(&location.source()) else { return false };
+    listing.lines().any(|other| other.is_in_function_of(&line) && reads(&other, field))
+}
+
+fn reads(line: &SourceLine<'_>, field: &str) -> bool {
+    line.syntax.reads.iter().any(|name| name == field) && !line.syntax.prints
 }
 
 /// A reply stays in the code that has made the `call`. Returns whether a diagnosis is about other code.

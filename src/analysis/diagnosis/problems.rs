@@ -14,6 +14,7 @@ use crate::runner::{CampaignMode, CampaignResults, FindingGroup, FindingKind, NO
 use crate::sim::base::OrderBy as _;
 use crate::sim::evidence::Fact;
 use crate::tester::cluster::Check;
+use crate::tester::rules::goroutines::KEPT_LOCK;
 use crate::tester::rules::{FindingRank, RuleTopic, properties};
 
 /// One mistake, as far as raftlab can tell.
@@ -174,9 +175,10 @@ impl<'a> Problem<'a> {
     pub(crate) fn is_only_of_challenges(&self, results: &CampaignResults) -> bool {
         let is_mistake = |symptom: &FindingGroup| {
             let breaks_rule = properties(&symptom.finding.rule).is_some();
-            // A deadlock has a place in the code, and a failed check has none.
+            // A deadlock has a place in the code, and a failed check has none. Keeping a lock only makes others wait.
+            let has_wrong_line = symptom.finding.place.is_some() && symptom.finding.rule != KEPT_LOCK;
             breaks_rule
-                || symptom.finding.place.is_some()
+                || has_wrong_line
                 || symptom.finding.is_panic()
                 || symptom.runs.keys().any(|test| !results.tests[*test].test.is_challenge())
         };

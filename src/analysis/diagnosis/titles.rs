@@ -86,7 +86,7 @@ const RULES: &[(&str, &str, &str)] = &[
 const ENDINGS: &[(&str, &str)] = &[
     ("panic", "The code panicked"),
     ("deadlock", "A server is deadlocked"),
-    ("kept lock", "A goroutine keeps a lock while it waits in a loop"),
+    ("kept lock", "A goroutine keeps a lock for seconds while it sleeps"),
     ("never yields", "The code runs or blocks without end"),
     ("not started", "The submission lacks what a test needs"),
     ("not written yet", "The code is not written yet"),

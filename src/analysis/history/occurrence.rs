@@ -120,11 +120,6 @@ impl Occurrence {
         (self.evidence_of(code).map_or(0, |evidence| evidence.passed.len()) + self.passed_before.len()) as u64
     }
 
-    /// Returns whether any run has spoken for a fix since the problem was last seen.
-    pub(super) fn has_any_pass(&self) -> bool {
-        !self.evidence.passed.is_empty() || !self.passed_before.is_empty()
-    }
-
     /// Keeps the passes so far for the programs after an edit. `earlier` edits have come before that one.
     pub(super) fn carry_passes(&mut self, earlier: usize) {
         let passed = std::mem::take(&mut self.evidence.passed);

@@ -50,16 +50,6 @@ impl ProblemHistory {
         self.tests.iter().any(|history| code.programs.values().any(|program| *program == history.program))
     }
 
-    /// Returns whether the code has changed since a problem was last seen, and the new code has run one of its tests.
-    pub(crate) fn has_retested(&self, entry: &HistoryEntry) -> bool {
-        let has_it = |history: &TestHistory| entry.programs.contains(&history.program);
-        let reported = self.tests.iter().find(|history| history.test == entry.reported().test);
-        let has_new_runs =
-            reported.is_some_and(|history| !has_it(history)) || entry.sightings.iter().any(Occurrence::has_any_pass);
-        // The newest campaign comes last. It may have returned to code with the problem.
-        !entry.programs.is_empty() && has_new_runs && !self.tests.last().is_some_and(has_it)
-    }
-
     /// Returns the IDs of the open problems that a campaign has probably shown again, although it was stopped before it could
     /// diagnose them. Lists leave these entries out, because they already have the campaign's `problems`.
     pub(crate) fn entries_behind_undiagnosed(&self, problems: &[Problem<'_>], summary: &CampaignResults) -> Vec<u64> {

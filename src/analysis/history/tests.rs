@@ -312,18 +312,6 @@ fn known_problem_that_ctrl_c_leaves_undiagnosed_stays_one_problem() {
 }
 
 #[test]
-fn problem_is_retested_until_its_program_returns() {
-    let mut record = WRONG.rare();
-    let has_retested = |record: &ProblemHistory| record.has_retested(&record.problems[0]);
-    WRONG.run(&mut record, 1..=3, &[]);
-    assert!(!has_retested(&record));
-    REPAIRED.run(&mut record, [7], &[]);
-    assert!(has_retested(&record));
-    WRONG.run(&mut record, 1..=3, &[]);
-    assert!(!has_retested(&record));
-}
-
-#[test]
 fn reported_run_must_get_as_far_as_before() {
     let other_failure = Campaign { rule: "wait", blamed: "apply", ..REPAIRED };
     assert_eq!(other_failure.run(&mut WRONG.rare(), 1..=70, &[7]), [ProblemChange::NotReached, ProblemChange::New]);

@@ -226,7 +226,11 @@ impl HistoryStore {
 }
 
 /// A solution has another record on the reference Raft.
-pub(super) fn record_file(sources: Option<PathBuf>, name: &str, has_reference_raft: bool) -> ProblemHistoryFile {
+pub(in crate::commands) fn record_file(
+    sources: Option<PathBuf>,
+    name: &str,
+    has_reference_raft: bool,
+) -> ProblemHistoryFile {
     let variant = match sources {
         None => name.to_owned(),
         Some(_) if has_reference_raft => CampaignManifest::REFERENCE_RAFT.to_owned(),

@@ -10,7 +10,7 @@
 //! | `locate`, `early_report` | Diagnose the findings, at the end or while the runs go on |
 //! | `executions` | Which lines some runs executed |
 //! | `experiment` | Reruns a failed test of a service with the reference Raft |
-//! | `history`, `open_problems` | Read and store the problem history, and number its open problems |
+//! | `history` | Reads and stores the problem history |
 //! | `revisit`, `again`, `fixes` | Rerun earlier problems, and decide whether they are fixed |
 
 pub(crate) mod again;
@@ -22,7 +22,6 @@ pub(crate) mod experiment;
 mod fixes;
 pub(crate) mod history;
 pub(crate) mod locate;
-pub(crate) mod open_problems;
 pub(crate) mod plan;
 pub(crate) mod recorder;
 pub(crate) mod resolve;

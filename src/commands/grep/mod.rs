@@ -6,7 +6,7 @@
 //! | `pattern` | Compiles the patterns, and finds their matches |
 //! | `search` | Selects the lines of one trace, with their context |
 //! | `printer` | Formats those lines |
-//! | `tally` | In how many failed and passed runs the pattern matched |
+//! | `tally` | In how many runs of each kind the pattern matched |
 
 pub(crate) mod args;
 mod pattern;
@@ -30,7 +30,8 @@ use args::GrepArgs;
 use pattern::Pattern;
 use printer::SEPARATOR;
 use search::{TraceMatches, search};
-use tally::MatchCounts;
+use selection::SelectedTraces;
+use tally::{MatchCounts, MatchShare, problem_sentence};
 
 /// Number of traces per thread whose matches are held in memory at a time.
 const BATCH: usize = 16;
@@ -38,7 +39,7 @@ const BATCH: usize = 16;
 pub(crate) fn run(args: &GrepArgs, color: ColorChoice, own: BuiltIn<'_>) -> Result<Exit, CommandError> {
     let view = view::resolve(&args.view, crate::commands::colour::colours_stdout(color))?;
     let pattern = Pattern::new(args)?;
-    let traces = selection::traces(args, own)?;
+    let SelectedTraces { traces, without_problem } = selection::traces(args, own)?;
     let jobs = args.jobs.map_or_else(cores, usize::from);
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build();
     let pool = pool.map_err(|error| CommandError::environment(format!("cannot start {jobs} threads: {error}")))?;
@@ -68,7 +69,19 @@ pub(crate) fn run(args: &GrepArgs, color: ColorChoice, own: BuiltIn<'_>) -> Resu
         }
     }
     if !args.quiet && args.max_count != Some(0) {
-        tally.sentence().inspect(|sentence| console::say(sentence));
+        if let Some((number, others)) = without_problem {
+            let has_match = |trace| {
+                let TraceMatches { matches, read, .. } = search(trace, &pattern, view.clone(), args);
+                (matches > 0 || read.is_ok()).then_some(matches > 0)
+            };
+            let mut without = MatchShare::default();
+            for has_matched in pool.install(|| Vec::from_par_iter(others.par_iter().filter_map(has_match))) {
+                without.add(has_matched);
+            }
+            console::say(&problem_sentence(number, tally.all, without));
+        } else if let Some(sentence) = tally.sentence() {
+            console::say(&sentence);
+        }
     }
     if let Some(own) = pattern.in_own_syntax.as_ref().filter(|_| !has_matched) {
         console::note(&format!(

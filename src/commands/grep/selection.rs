@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use crate::analysis::diagnosis::{DiagnosedResults, Problem};
-use crate::commands::campaign::open_problems::campaigns_here;
 use crate::commands::grep::args::GrepArgs;
+use crate::commands::open_problems::campaigns_here;
 use crate::commands::traces::files;
 use crate::commands::traces::files::{TraceFile, TraceOutcome, real_path, run_name_in, traces_of};
 use crate::project::dirs::history::newest_campaign;
@@ -18,14 +18,30 @@ use crate::report::count;
 use crate::runner::{CampaignResults, RunResult, StoredCampaign};
 use crate::tester::lab::{SelectError, TestInfo, select_stored};
 
+pub(super) struct SelectedTraces {
+    pub(super) traces: Vec<TraceFile>,
+    /// If the user has named one problem: its number, and the other runs of its tests. These are only counted.
+    pub(super) without_problem: Option<(usize, Vec<TraceFile>)>,
+}
+
+/// The real paths of the traces that a name selects.
+struct NamedTraces {
+    paths: Vec<PathBuf>,
+    /// The number of the problem that the name stands for.
+    problem: Option<usize>,
+}
+
 /// Returns the traces to search, and fails if there are none.
-pub(super) fn traces(args: &GrepArgs, own: BuiltIn<'_>) -> Result<Vec<TraceFile>, CommandError> {
+pub(super) fn traces(args: &GrepArgs, own: BuiltIn<'_>) -> Result<SelectedTraces, CommandError> {
     let first = args.pattern.iter().filter(|_| args.has_pattern_option()).map(PathBuf::from);
     let (mut roots, names): (Vec<_>, Vec<_>) = first.chain(args.paths.clone()).partition(|path| path.exists());
     let names = split_lists(&Vec::from_iter(names.iter().map(|name| name.to_string_lossy().into_owned())));
     if roots.is_empty() {
         roots = match trace_files_named(&names, own) {
-            Some(files) => return keep_outcomes(args, traces_in(&files, false)?, &names.join(", ")),
+            Some(files) => {
+                let traces = keep_outcomes(args, traces_in(&files, false)?, &names.join(", "))?;
+                return Ok(SelectedTraces { traces, without_problem: None });
+            }
             None => vec![default_campaign(&names, own)?],
         };
     }
@@ -35,15 +51,23 @@ pub(super) fn traces(args: &GrepArgs, own: BuiltIn<'_>) -> Result<Vec<TraceFile>
     let is_searched =
         |campaign: &&StoredCampaign| roots.iter().any(|root| real_path(&campaign.folder).starts_with(real_path(root)));
     warn_of_runs_without_traces(args, &Vec::from_iter(campaigns.iter().filter(is_searched)), &names);
+    let mut without_problem = None;
     if !names.is_empty() {
-        let mut named = BTreeSet::new();
+        let (mut named, mut problem) = (BTreeSet::new(), None);
         for name in &names {
-            named.extend(traces_named(name, &campaigns, &traces, &places).map_err(CommandError::usage)?);
+            let found = traces_named(name, &campaigns, &traces, &places).map_err(CommandError::usage)?;
+            named.extend(found.paths);
+            problem = found.problem.filter(|_| names.len() == 1);
         }
-        traces.retain(|trace| named.contains(&real_path(&trace.path)));
+        let mut others: Vec<TraceFile>;
+        (traces, others) = traces.into_iter().partition(|trace| named.contains(&real_path(&trace.path)));
+        // Another test has other events, so its runs would differ in any pattern.
+        let test_folders = BTreeSet::from_iter(traces.iter().map(|trace| trace.path.parent()));
+        others.retain(|trace| test_folders.contains(&trace.path.parent()));
+        without_problem = problem.map(|number| (number, others));
         places = format!("{places} for {}", names.join(", "));
     }
-    keep_outcomes(args, traces, &places)
+    Ok(SelectedTraces { traces: keep_outcomes(args, traces, &places)?, without_problem })
 }
 
 /// Without this warning, a pattern that matches nothing would seem to be in no run.
@@ -127,18 +151,18 @@ fn campaigns_with(roots: &[PathBuf], traces: &[TraceFile]) -> Vec<StoredCampaign
     BTreeSet::from_iter(folders).iter().filter_map(|folder| StoredCampaign::open(folder).ok()).collect()
 }
 
-/// Returns the real paths of the traces that a name selects, or else why it selects nothing.
+/// Returns the traces that a name selects, or else why it selects nothing.
 fn traces_named(
     name: &str,
     campaigns: &[StoredCampaign],
     traces: &[TraceFile],
     places: &str,
-) -> Result<Vec<PathBuf>, String> {
+) -> Result<NamedTraces, String> {
     let run = Path::new(run_name_in(name));
     let of_run = traces.iter().filter(|trace| run.components().count() > 1 && Path::new(&trace.name).ends_with(run));
     let of_run = Vec::from_iter(of_run.map(|trace| real_path(&trace.path)));
     if !of_run.is_empty() {
-        return Ok(of_run);
+        return Ok(NamedTraces { paths: of_run, problem: None });
     }
     let tests = Vec::from_iter(campaigns.iter().flat_map(|campaign| &campaign.manifest.tests).map(|test| &*test.info));
     let selected = select_stored(name, &tests);
@@ -146,13 +170,14 @@ fn traces_named(
     if let Ok(number) = name.parse() {
         match traces_of_problem(number, campaigns) {
             Err(_) if selected.is_ok() => {}
-            of_problem => return of_problem,
+            of_problem => return Ok(NamedTraces { paths: of_problem?, problem: Some(number) }),
         }
     }
     let selected = selected.map_err(|error| unknown_test(&error, &tests, places))?;
     let is_of_selected_test =
         |path: &PathBuf| path.parent().is_some_and(|folder| selected.iter().any(|test| folder.ends_with(&test.name)));
-    Ok(traces.iter().map(|trace| real_path(&trace.path)).filter(is_of_selected_test).collect())
+    let paths = traces.iter().map(|trace| real_path(&trace.path)).filter(is_of_selected_test).collect();
+    Ok(NamedTraces { paths, problem: None })
 }
 
 fn unknown_test(SelectError::Unknown { name, nearest }: &SelectError, tests: &[&TestInfo], places: &str) -> String {
@@ -173,9 +198,7 @@ fn traces_of_problem(number: usize, campaigns: &[StoredCampaign]) -> Result<Vec<
     let problems = summary.problems();
     let Some(problem) = number.checked_sub(1).and_then(|place| problems.get(place)) else {
         let (folder, all) = (campaign.folder.display(), count(problems.len() as u64, "problem"));
-        return Err(format!(
-            "there is no problem {number} in {folder}, which has {all}. If `raftlab problems` lists it, `raftlab replay {number}` prints its run"
-        ));
+        return Err(format!("there is no problem {number} in {folder}, which has {all}"));
     };
     let (mut traces, mut runs) = (Vec::new(), 0);
     let read = campaign.read_runs(|result| {

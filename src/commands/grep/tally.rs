@@ -4,7 +4,7 @@ use crate::commands::traces::files::TraceOutcome;
 use crate::report::count;
 
 #[derive(Clone, Copy, Default)]
-struct MatchShare {
+pub(super) struct MatchShare {
     matched: u64,
     searched: u64,
 }
@@ -15,10 +15,11 @@ pub(super) struct MatchCounts {
     /// These are among the failed runs.
     failed_test: MatchShare,
     passed: MatchShare,
+    pub(super) all: MatchShare,
 }
 
 impl MatchShare {
-    fn add(&mut self, has_matched: bool) {
+    pub(super) fn add(&mut self, has_matched: bool) {
         self.matched += u64::from(has_matched);
         self.searched += 1;
     }
@@ -28,9 +29,18 @@ impl MatchShare {
     }
 }
 
+/// Compares the runs that have a problem with the other runs of the same tests.
+pub(super) fn problem_sentence(number: usize, with: MatchShare, without: MatchShare) -> String {
+    let others = match without.searched {
+        0 => "; its tests have no trace without it to compare".to_owned(),
+        _ => format!(" and {} of the same tests without it", without.text("run")),
+    };
+    format!("matched in {} with problem {number}{others}", with.text("run"))
+}
+
 impl MatchCounts {
-    /// A run without a stored result does not count.
     pub(super) fn add(&mut self, outcome: Option<TraceOutcome>, has_matched: bool) {
+        self.all.add(has_matched);
         match outcome {
             Some(TraceOutcome::Passed) => self.passed.add(has_matched),
             Some(TraceOutcome::BrokeRule) => self.failed.add(has_matched),
@@ -38,6 +48,7 @@ impl MatchCounts {
                 self.failed.add(has_matched);
                 self.failed_test.add(has_matched);
             }
+            // No stored result says how the run has ended.
             None => {}
         }
     }

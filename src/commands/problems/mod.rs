@@ -5,7 +5,7 @@ pub(crate) mod args;
 use std::collections::BTreeSet;
 
 use crate::analysis::history::ProblemName;
-use crate::commands::campaign::open_problems::OpenProblems;
+use crate::commands::open_problems::OpenProblems;
 use crate::project::cargo::find::crate_here;
 use crate::project::cargo::metadata::Crate;
 use crate::project::error::{CommandError, Exit};

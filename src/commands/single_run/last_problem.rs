@@ -5,7 +5,7 @@ use std::path::Path;
 use super::args::RunArgs;
 use crate::analysis::diagnosis::Diagnosis;
 use crate::commands::campaign::args::StoredOptions;
-use crate::commands::campaign::open_problems::OpenProblems;
+use crate::commands::open_problems::OpenProblems;
 use crate::project::dirs::history::campaigns_of;
 use crate::project::dirs::runs::RUNS;
 use crate::project::error::CommandError;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use crate::commands::campaign::open_problems::campaigns_here;
+use crate::commands::open_problems::campaigns_here;
 use crate::project::dirs::history::campaigns_in;
 use crate::project::dirs::runs::RUNS;
 use crate::project::error::CommandError;

@@ -27,4 +27,4 @@ pub(crate) use result::{
 };
 pub(crate) use selection::{ReportedStatement, SelectedTurns};
 pub(crate) use tracer::GoroutineTracer;
-pub(crate) use value::{RecordedValue, brief, describe_change};
+pub(crate) use value::{Notation, RecordedValue, brief, describe_change};

@@ -42,41 +42,70 @@ impl RecordedValue {
     }
 }
 
-/// This follows Go's `%+v`, but quotes texts and follows pointers.
-impl fmt::Display for RecordedValue {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+/// How values are written.
+#[derive(Clone, Copy)]
+pub(crate) enum Notation {
+    /// As with `%+v`, but texts are quoted, and pointers are followed.
+    Go,
+    /// As with `{:?}`, but without the names of structs.
+    Rust,
+}
+
+impl RecordedValue {
+    fn text(&self, notation: Notation) -> String {
+        let (comma, colon) = match notation {
+            Notation::Go => (" ", ":"),
+            Notation::Rust => (", ", ": "),
+        };
         match self {
-            RecordedValue::Number(number) => write!(f, "{number}"),
-            RecordedValue::Single { text, .. } => f.write_str(text),
-            RecordedValue::Nil => f.write_str("nil"),
-            RecordedValue::Unread => f.write_str("?"),
+            RecordedValue::Number(number) => number.to_string(),
+            RecordedValue::Single { text, .. } => text.clone(),
+            RecordedValue::Nil => "nil".to_owned(),
+            RecordedValue::Unread => "?".to_owned(),
             RecordedValue::Struct(fields) => {
-                let fields: Vec<String> = fields.iter().map(|(name, value)| format!("{name}:{value}")).collect();
-                write!(f, "{{{}}}", fields.join(" "))
+                let field =
+                    |(name, value): &(Arc<str>, RecordedValue)| format!("{name}{colon}{}", value.text(notation));
+                format!("{{{}}}", Vec::from_iter(fields.iter().map(field)).join(comma))
             }
             RecordedValue::List { is_map, length, elements } => {
-                let text = |(key, value): &(RecordedValue, RecordedValue)| {
-                    if *is_map { format!("{key}:{value}") } else { value.to_string() }
-                };
-                let mut texts: Vec<String> = elements.iter().map(text).collect();
-                let map = if *is_map { "map" } else { "" };
-                if elements.len() == *length {
-                    return write!(f, "{map}[{}]", texts.join(" "));
+                let mut texts = Vec::new();
+                for (key, value) in elements {
+                    let key = if *is_map { key.text(notation) + colon } else { String::new() };
+                    texts.push(key + &value.text(notation));
                 }
-                texts.insert(elements.len().div_ceil(4), "…".to_owned());
-                write!(f, "{map}[len {length}: {}]", texts.join(" "))
+                let mut total = String::new();
+                if elements.len() != *length {
+                    texts.insert(elements.len().div_ceil(4), "…".to_owned());
+                    total = format!("len {length}: ");
+                }
+                let (open, close) = match notation {
+                    Notation::Go if *is_map => ("map[", "]"),
+                    Notation::Rust if *is_map => ("{", "}"),
+                    _ => ("[", "]"),
+                };
+                format!("{open}{total}{}{close}", texts.join(comma))
             }
         }
     }
 }
 
-pub(crate) fn brief(value: Option<&RecordedValue>) -> String {
-    value.map_or_else(|| "(none)".to_owned(), |value| shortened(&value.to_string(), WIDTH).into_owned())
+impl fmt::Display for RecordedValue {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text(Notation::Go))
+    }
 }
 
-pub(crate) fn describe_change(before: Option<&RecordedValue>, after: Option<&RecordedValue>) -> String {
+pub(crate) fn brief(value: Option<&RecordedValue>, notation: Notation) -> String {
+    value.map_or_else(|| "(none)".to_owned(), |value| shortened(&value.text(notation), WIDTH).into_owned())
+}
+
+pub(crate) fn describe_change(
+    before: Option<&RecordedValue>,
+    after: Option<&RecordedValue>,
+    notation: Notation,
+) -> String {
     let mut differences = Vec::new();
-    compare("", before, after, &mut differences);
+    compare("", [before, after], notation, &mut differences);
     if differences.len() > DIFFERENCES {
         differences.splice(DIFFERENCES.., ["…".to_owned()]);
     }
@@ -84,7 +113,12 @@ pub(crate) fn describe_change(before: Option<&RecordedValue>, after: Option<&Rec
 }
 
 /// Adds the differences within the part at `path`.
-fn compare(path: &str, before: Option<&RecordedValue>, after: Option<&RecordedValue>, differences: &mut Vec<String>) {
+fn compare(
+    path: &str,
+    [before, after]: [Option<&RecordedValue>; 2],
+    notation: Notation,
+    differences: &mut Vec<String>,
+) {
     if before == after || differences.len() > DIFFERENCES {
         return;
     }
@@ -94,7 +128,7 @@ fn compare(path: &str, before: Option<&RecordedValue>, after: Option<&RecordedVa
             if old.iter().map(|field| &field.0).eq(new.iter().map(|field| &field.0)) =>
         {
             for ((name, old), (_, new)) in old.iter().zip(new) {
-                compare(&format!("{path}.{name}"), Some(old), Some(new), differences);
+                compare(&format!("{path}.{name}"), [Some(old), Some(new)], notation, differences);
             }
         }
         (
@@ -109,11 +143,11 @@ fn compare(path: &str, before: Option<&RecordedValue>, after: Option<&RecordedVa
             // If a slice has another length, its first difference tells enough.
             let most = if had != length && !is_map { 1 } else { DIFFERENCES + 1 };
             for (key, _) in changed.chain(removed).take(most) {
-                compare(&format!("{path}[{key}]"), element(old, key), element(new, key), differences);
+                compare(&format!("{path}[{key}]"), [element(old, key), element(new, key)], notation, differences);
             }
         }
-        (None, _) if !path.is_empty() => differences.push(labelled(format!("= {}", brief(after)))),
-        _ => differences.push(labelled(format!("{} -> {}", brief(before), brief(after)))),
+        (None, _) if !path.is_empty() => differences.push(labelled(format!("= {}", brief(after, notation)))),
+        _ => differences.push(labelled(format!("{} -> {}", brief(before, notation), brief(after, notation)))),
     }
 }
 
@@ -133,7 +167,8 @@ mod tests {
 
     #[test]
     fn change_only_names_the_parts_that_differ() {
-        let change = |is_map, old, new| describe_change(Some(&list(is_map, old)), Some(&list(is_map, new)));
+        let change =
+            |is_map, old, new| describe_change(Some(&list(is_map, old)), Some(&list(is_map, new)), Notation::Go);
         assert_eq!(change(false, &[(0, 5), (1, 3)], &[(0, 5), (1, 1)]), "[1] 3 -> 1");
         assert_eq!(change(false, &[(0, 5), (1, 3)], &[(0, 5)]), "len 2 -> 1");
         assert_eq!(change(false, &[(0, 5)], &[(0, 5), (1, 6), (2, 7)]), "len 1 -> 3, [1] = 6");

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::data::{DataRef, TaintedData};
-use super::outcome::{DEADLOCK, Finding};
+use super::outcome::Finding;
 use crate::sim::evidence::Fact;
 use crate::tester::cluster::Check;
 use crate::tester::lab::TestInfo;
@@ -40,7 +40,7 @@ pub(super) fn predecessor(
     let effect = findings[place];
     // A deadlock is only recognised when the run ends. Its server answers no message.
     if effect.is_about(Progress)
-        && let Some(deadlock) = findings.iter().position(|finding| finding.rule == DEADLOCK)
+        && let Some(deadlock) = findings.iter().position(|finding| finding.is_blockage())
     {
         return Some(deadlock);
     }
@@ -53,7 +53,7 @@ pub(super) fn predecessor(
         let is_error = properties(&cause.rule).is_some() && cause.rank_in(test) != FindingRank::Warning;
         is_error
             && is_wanted(cause)
-            && effect.rule != DEADLOCK
+            && !effect.is_blockage()
             && (share_data(cause, effect) || restates(cause, effect) || misleads_service(cause, effect))
     };
     let earlier = (0..findings.len()).filter(|other| order(*other) < order(place));

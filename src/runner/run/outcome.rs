@@ -4,6 +4,7 @@ use crate::sim::base::{Incarnation, Instant, ServerId};
 use crate::sim::evidence::{Fact, FactReferences, Vocabulary};
 use crate::tester::cluster::{Check, CheckDemand, Circumstances, RunLimit};
 use crate::tester::lab::TestInfo;
+use crate::tester::rules::goroutines::KEPT_LOCK;
 use crate::tester::rules::{FindingRank, RaftStage, RuleTopic, Severity, Violation, properties, rule_named};
 
 /// The name of the finding for runs that ended at a `todo!`.
@@ -14,9 +15,6 @@ pub(in crate::runner) const UNDECIDED: &str = RunLimit::LinearizabilitySearch.na
 
 /// The name of the finding for a server that has died after it needed something that raftlab lacks.
 pub(in crate::runner) const UNSUPPORTED: &str = RunLimit::Environment.name();
-
-/// The name of the finding for servers that wait for each other.
-pub(crate) const DEADLOCK: &str = "deadlock";
 
 /// How a run ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -123,7 +121,12 @@ impl Finding {
 
     /// Returns whether it is an error about something that has not happened.
     pub(crate) fn is_standstill(&self) -> bool {
-        self.rule == DEADLOCK || self.is_about(RuleTopic::Progress) && self.severity().is_error()
+        self.is_blockage() || self.is_about(RuleTopic::Progress) && self.severity().is_error()
+    }
+
+    /// Returns whether a server has stopped answering, because of a deadlock or of a lock that a sleeping goroutine keeps.
+    pub(crate) fn is_blockage(&self) -> bool {
+        self.rule == "deadlock" || self.rule == KEPT_LOCK
     }
 
     /// Returns whether raftlab has ended the run because nothing was new.

@@ -724,6 +724,10 @@ facts! {
         => "{function} took {lock} at {place}, and its goroutine has returned without unlocking";
     WaitsWithLock { function: String, waits_for: String, place: String, lock: String, taken: String }
         => "{function} waits for {waits_for} at {place}, holding {lock} since {taken}";
+    TookLockLongAgo { function: String, lock: String, place: String, time: Duration }
+        => "{function} took {lock} at {place}, and still has it {:.1} s later", time.as_secs_f64();
+    SleepsWithLock { function: String, place: String }
+        => "its goroutine now sleeps at {place} in {function}";
     WaitsForLock { function: String, lock: String, place: String, count: usize }
         => "{function} waits for {lock} at {place}{}", if *count > 1 { format!(" ({count} goroutines)") } else { String::new() };
     BusyWaiting { function: String, place: String }

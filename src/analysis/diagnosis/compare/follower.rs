@@ -43,8 +43,9 @@ pub(super) fn answers_leader(step: &Arc<ServerStep>, _: &GroupHistory) -> Option
         _ => return None,
     };
     let first = index.saturating_sub(2).max(1);
-    let wrong =
-        wrong.row("request", words::request(&rpc.request)).row(&format!("log[{first}:]"), words::entries(log, first));
+    let wrong = wrong
+        .row("request", words::request(&rpc.request))
+        .row(&format!("log from {first}"), words::entries(log, first));
     Some(
         wrong
             .using([DataRef::Request(rpc.call.number), step.memory(Base), step.memory(Log), DataRef::LeaderLogs])

@@ -192,6 +192,6 @@ impl WrongStep {
         let [before, expected, after] = [before, expected, after].map(|log| words::entries(log, first));
         let has_snapshot = [&before, &expected, &after].iter().any(|terms| terms.starts_with('.'));
         let legend = if has_snapshot { " (a dot is in the snapshot)" } else { "" };
-        self.values(&format!("terms of log[{first}:]{legend}"), before, expected, after)
+        self.values(&format!("log terms from index {first}{legend}"), before, expected, after)
     }
 }

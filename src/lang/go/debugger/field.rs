@@ -6,8 +6,8 @@ use std::ops::Range;
 
 use super::values::ProbeHit;
 use crate::lang::debugger::{
-    FieldPath, FieldPresence, FieldWrite, PathSegment, ProbeEvent, QueryResult, RecordedValue, WriteContext, brief,
-    describe_change,
+    FieldPath, FieldPresence, FieldWrite, Notation, PathSegment, ProbeEvent, QueryResult, RecordedValue, WriteContext,
+    brief, describe_change,
 };
 use crate::lang::go::inspect::{NoPart, ReadLimits, TypedAddress, ValueReader};
 use crate::sim::base::SourceLocation;
@@ -62,7 +62,7 @@ impl FieldChangeRecorder {
             watched.root = Some(root);
             watched.read(probe.arguments.memory, probe.reader);
             if watched.value.is_some() {
-                let text = format!("begins as {}", brief(watched.value.as_ref()));
+                let text = format!("begins as {}", brief(watched.value.as_ref(), Notation::Go));
                 let stack = Vec::from_iter((event == ProbeEvent::Sets).then(|| probe.site.place.clone()));
                 self.changes.push_back(FieldWrite { context: context(), field: watched.lookup.field, text, stack });
             }
@@ -80,7 +80,7 @@ impl FieldChangeRecorder {
             let before = watched.read(memory, reader);
             if before != watched.value {
                 let (context, stack) = writer();
-                let text = describe_change(before.as_ref(), watched.value.as_ref());
+                let text = describe_change(before.as_ref(), watched.value.as_ref(), Notation::Go);
                 self.changes.push_back(FieldWrite { context, field: watched.lookup.field, text, stack });
             }
         }

@@ -12,7 +12,7 @@ use super::symbols::{CodeOwner, LineId, Symbols};
 use super::{GoroutineMonitor, MonitorFinding, names};
 use crate::sim::base::{Instant, OrderBy as _};
 use crate::sim::evidence::Fact;
-use crate::tester::rules::goroutines::LOCK_ORDER;
+use crate::tester::rules::goroutines::{KEPT_LOCK, LOCK_ORDER};
 
 /// How a lock is held, as in `guest/_goroot/sync/raftlab.go`. 0 is a plain mutex.
 const WRITER: u32 = 1;
@@ -173,7 +173,7 @@ impl GoroutineMonitor {
         }
     }
 
-    /// Describes the locks that will not be released, and who waits for them. This only explains a run that has failed
+    /// Describes the locks that will not be released, or not for seconds, and who waits for them. This only explains a run that has failed
     /// anyway, because a wait for a channel might still end.
     pub(in crate::lang::go) fn deadlock(&self, now: Instant) -> Option<MonitorFinding> {
         self.stuck_locks(now).filter(|_| self.killed.is_none())
@@ -190,8 +190,14 @@ impl GoroutineMonitor {
         // The one that waits for no lock holds up the others.
         stuck.order_by_key(|held| self.goroutines.get(&held.goroutine).is_some_and(|holder| holder.wants.is_some()));
         let first = stuck.first()?;
-        let line = self.goroutines.get(&first.goroutine).map_or(first.line, |holder| holder.wait.line);
-        let holders = stuck.iter().take(WAITERS).map(|held| self.holder(held));
+        let holder = self.goroutines.get(&first.goroutine);
+        let (rule, line) = match holder {
+            // A loop that retries can still end, so this is no deadlock. The sleep can be in any function that the loop calls.
+            Some(holder) if matches!(holder.wait.operation, RuntimeOperation::Sleep) => (KEPT_LOCK, first.line),
+            Some(holder) => ("deadlock", holder.wait.line),
+            None => ("deadlock", first.line),
+        };
+        let holders = stuck.iter().take(WAITERS).flat_map(|held| self.holder(held, now));
         let mut waiters: BTreeMap<(u32, LineId), usize> = BTreeMap::new();
         for (id, goroutine) in &self.goroutines {
             if let Some(lock) = goroutine.wants.filter(|_| self.locks.of(*id).next().is_none()) {
@@ -206,11 +212,7 @@ impl GoroutineMonitor {
         locks.dedup();
         let waiting =
             locks.into_iter().flat_map(|lock| waiters.range((lock, 1)..=(lock, LineId::MAX)).take(WAITERS).map(waiter));
-        Some(MonitorFinding {
-            rule: "deadlock",
-            place: self.symbols.describe(line).0,
-            evidence: holders.chain(waiting).collect(),
-        })
+        Some(MonitorFinding { rule, place: self.symbols.describe(line).0, evidence: holders.chain(waiting).collect() })
     }
 
     /// Returns whether a goroutine holds a lock that it will not release.
@@ -249,20 +251,23 @@ impl GoroutineMonitor {
         holder.wait.since + longest_wait < now
     }
 
-    fn holder(&self, held: &HeldLock) -> Fact {
+    fn holder(&self, held: &HeldLock, now: Instant) -> Vec<Fact> {
         let (lock, (taken, function)) = (names::lock(self.symbols.line(held.line)), self.symbols.describe(held.line));
         let Some(holder) = self.goroutines.get(&held.goroutine) else {
-            return Fact::EndedWithLock { function, lock, place: taken };
+            return vec![Fact::EndedWithLock { function, lock, place: taken }];
         };
+        let (place, waiting) = self.symbols.describe(holder.wait.line);
         let waits_for = match holder.wait.operation {
             RuntimeOperation::Lock => names::lock(self.symbols.line(holder.wait.line)),
             RuntimeOperation::Send => "a receiver".to_owned(),
             RuntimeOperation::Receive | RuntimeOperation::Select => "a channel".to_owned(),
-            RuntimeOperation::Sleep => "the end of a sleep".to_owned(),
+            RuntimeOperation::Sleep => {
+                let took = Fact::TookLockLongAgo { function, lock, place: taken, time: now - held.since };
+                return vec![took, Fact::SleepsWithLock { function: waiting, place }];
+            }
             _ => "another goroutine".to_owned(),
         };
-        let (place, function) = self.symbols.describe(holder.wait.line);
-        Fact::WaitsWithLock { function, waits_for, place, lock, taken }
+        vec![Fact::WaitsWithLock { function: waiting, waits_for, place, lock, taken }]
     }
 }
 

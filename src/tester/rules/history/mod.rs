@@ -25,7 +25,7 @@ const KEY: &str = "k";
 /// A history for one checker.
 pub(super) struct TestHistoryBuilder<O> {
     world: ObservedState,
-    checker: O,
+    pub(super) checker: O,
     now: Instant,
     lives: Vec<u32>,
     /// What the current life of each server has last shown of its state.

@@ -1,7 +1,7 @@
 //! Says what a write has done to the field that a user has asked about.
 
 use super::debug_text::{is_whole, parse, single};
-use crate::lang::debugger::{FieldPath, PathSegment, RecordedValue, describe_change};
+use crate::lang::debugger::{FieldPath, Notation, PathSegment, RecordedValue, describe_change};
 use crate::lang::rust::probes::shown::{Shown, UNKNOWN};
 use crate::lang::rust::probes::table::ProbeSite;
 
@@ -66,7 +66,7 @@ pub(super) fn describe(
         }
     }
     let [old, new] = values;
-    (old != new).then(|| format!("{label}{element}{}", describe_change(old.as_ref(), new.as_ref())))
+    (old != new).then(|| format!("{label}{element}{}", describe_change(old.as_ref(), new.as_ref(), Notation::Rust)))
 }
 
 /// Returns the name with which the text of a struct or an enum begins.

@@ -102,19 +102,20 @@ fn split(text: &str, separator: char) -> Vec<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lang::debugger::describe_change;
+    use crate::lang::debugger::{Notation, describe_change};
 
     #[test]
     fn change_only_names_the_parts_that_differ() {
         for (old, new, change) in [
             ("[1, 2]", "[1, 5]", "[1] 2 -> 5"),
-            ("[]", "[Entry { term: 1 }]", "len 0 -> 1, [0] = {term:1}"),
+            ("[]", "[Entry { term: 1 }]", "len 0 -> 1, [0] = {term: 1}"),
+            ("7", "{S0: [1, 2], S1: []}", "7 -> {S0: [1, 2], S1: []}"),
             (r#"{"a, \"}": "x", "b": "y"}"#, r#"{"a, \"}": "x", "b": "z"}"#, r#"["b"] "y" -> "z""#),
             ("Log { base: 1, of: Some((1, 2)) }", "Log { base: 2, of: Some((1, 2)) }", "base 1 -> 2"),
             ("{S0}", "{S0, S1}", "{S0} -> {S0, S1}"),
             ("[é", "}{", "[é -> }{"),
         ] {
-            assert_eq!(describe_change(Some(&parse(old)), Some(&parse(new))), change);
+            assert_eq!(describe_change(Some(&parse(old)), Some(&parse(new)), Notation::Rust), change);
         }
     }
 }

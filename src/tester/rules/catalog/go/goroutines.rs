@@ -8,6 +8,8 @@ use crate::tester::rules::{Checker, EventMask, ObservedState, Rule, RuleNeeds, S
 
 pub(crate) const DATA_RACE: &str = "data race";
 pub(crate) const CHANGED_COMMAND: &str = "changed command";
+/// Like a deadlock, this is no rule of its own. It only explains a run that has failed anyway.
+pub(crate) const KEPT_LOCK: &str = "kept lock";
 pub(crate) const LOCK_ORDER: &str = "lock order";
 pub(crate) const BUSY_WAITING: &str = "busy waiting";
 pub(crate) const BLOCKED_KILL: &str = "blocked kill";

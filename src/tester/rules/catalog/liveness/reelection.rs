@@ -202,10 +202,11 @@ impl Checker for Reelection {
     fn check_clock(&mut self, world: &ObservedState, at: Instant) -> Result<(), Violation> {
         let clock = &world.stalls().cluster;
         if at < self.deadline || clock.read(at) < self.deadline {
-            Ok(())
-        } else {
-            Err(self.late(world.members(), clock.lag(at)))
+            return Ok(());
         }
+        // The run can end here. Its longest vacancy must include this one, or the summary would call the limit kept.
+        self.measure(world, at);
+        Err(self.late(world.members(), clock.lag(at)))
     }
 
     fn observe(&mut self, world: &ObservedState, at: Instant, _: &TraceEvent<'_>) -> Result<(), Violation> {
@@ -288,6 +289,13 @@ mod tests {
     fn time_limit_is_checked_when_the_run_ends() {
         led().at(1_000).crash(0).at(5_999).legal();
         led().at(1_000).crash(0).at(7_000).illegal(6_000, &[1, 2]);
+    }
+
+    #[test]
+    fn vacancy_that_breaks_the_limit_is_the_longest() {
+        let mut history = led();
+        history.at(1_000).crash(0).at(7_000).illegal(6_000, &[1, 2]);
+        assert_eq!(history.checker.longest(), Some(Duration::from_secs(6)));
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::history::record_file;
+use super::campaign::history::record_file;
 use crate::analysis::diagnosis::DiagnosedResults;
 use crate::analysis::history::{CodeVersion, HistoryEntry, ProblemHistory};
 use crate::project::cargo::find::crate_here;
