@@ -22,6 +22,8 @@ pub(super) struct LazyGoBuilder {
     parts: BTreeMap<LabKind, LabBuild>,
     /// The notes that the user has seen. Most are about the Raft, which every part contains.
     notes: Mutex<BTreeSet<String>>,
+    /// Whether this is the base of a gate. Its copy is in raftlab's cache, and nobody can fix it, so it is built silently.
+    is_base: bool,
 }
 
 struct LabBuild {
@@ -45,9 +47,15 @@ struct LabBuild {
 
 impl LazyGoBuilder {
     /// Reads these parts, so that edits during the campaign do not change them.
-    pub(crate) fn read(loader: &Loader<'_>, programs: &Programs, parts: &BTreeSet<LabKind>) -> LazyGoBuilder {
+    pub(crate) fn read(
+        loader: &Loader<'_>,
+        programs: &Programs,
+        parts: &BTreeSet<LabKind>,
+        is_base: bool,
+    ) -> LazyGoBuilder {
         let solution = loader.solution;
-        let mut builds = LazyGoBuilder { programs: programs.clone(), parts: BTreeMap::new(), notes: Mutex::default() };
+        let mut builds =
+            LazyGoBuilder { programs: programs.clone(), parts: BTreeMap::new(), notes: Mutex::default(), is_base };
         for part in parts {
             let prepared = loader.read(*part, &mut |note| builds.tell(note));
             let files = prepared.as_ref().map(PreparedLab::files).unwrap_or_default();
@@ -220,20 +228,20 @@ impl LazyGoBuilder {
     fn compile(&self, target: LabKind) -> Result<String, CommandError> {
         let part = &self.parts[&target];
         let mut prepared = open(part.prepared.as_ref().map_err(CommandError::clone)?);
-        if open(&self.notes).insert(part.title.clone()) {
+        if !self.is_base && open(&self.notes).insert(part.title.clone()) {
             console::say(&part.title);
         }
         let LoadedLab { digest, missing, names, .. } = prepared.load(&self.programs, &mut |note| self.tell(note))?;
         self.programs.learn_names(target, &names);
         if !missing.is_empty() {
-            let advice = "the rules that need this information are disabled, and `raftlab doctor` says why";
+            let advice = "raftlab cannot tell where your code keeps this, so the rules that need it are disabled, and `raftlab doctor` says why";
             self.tell(format!("not recognised: {}; {advice}", missing.join(", ")));
         }
         Ok(digest)
     }
 
     fn tell(&self, note: String) {
-        if open(&self.notes).insert(note.clone()) {
+        if !self.is_base && open(&self.notes).insert(note.clone()) {
             console::warning(&note);
         }
     }

@@ -51,7 +51,8 @@ pub(super) fn result_line(result: &RunResult, summary: &CampaignResults, has_new
     }
     match iteration {
         0 => line += " with the seed of an earlier campaign",
-        1 => {}
+        // Another run of this test can have failed before its first one passes.
+        1 if !run.outcome.passed() || sums.failed() == 0 => {}
         _ => line += &format!(" in run {iteration}"),
     }
     if run.checks_met == Some(true) && !run.outcome.passed() {

@@ -251,7 +251,8 @@ impl<'a> FindingDescription<'a> {
             return lines.text();
         }
         if detail == DetailLevel::Short {
-            lines.labelled("trace", trace_name(result).filter(|_| !self.is_unwritten()));
+            let trace = trace_name(result).filter(|_| !self.is_unwritten());
+            lines.labelled("trace", trace.map(|name| format!("{name} (for `raftlab show`)")));
             lines.labelled("repeat", Some(replay.of_run(result)));
             return lines.text();
         }
@@ -267,7 +268,7 @@ impl<'a> FindingDescription<'a> {
     fn add_facts(&self, lines: &mut DescriptionLines, detail: DetailLevel) {
         let terms = &self.result.wording.terms;
         let is_said = |fact: &&Fact| {
-            self.diagnosis.locations.iter().take(2).any(|shown| match fact {
+            self.diagnosis.locations.iter().any(|shown| match fact {
                 Fact::DataRace { .. } => true,
                 // The diagnosis names the holder of a borrow, or all candidates.
                 Fact::TaskWaits { .. } if self.finding.is_panic() => self.diagnosis.search == SearchEnd::Complete,

@@ -49,13 +49,18 @@ impl ProblemList<'_> {
     pub(super) fn titled(&self, places: &[usize]) -> String {
         let Some(first) = places.first() else { return String::new() };
         let has_error = places.iter().any(|place| self.verdict.problems[*place].is_error);
-        let more = if places.len() < self.verdict.problems.len() { "more " } else { "" };
-        let kind = format!("{more}{}", if has_error { "problem" } else { "warning" });
+        let kind = if places.len() < self.verdict.problems.len() {
+            "more problem"
+        } else if has_error {
+            "problem"
+        } else {
+            "warning"
+        };
         let how = match self.repeat {
             ReplayHint::ByNumber => format!("to see one, give `replay` its number, as in `replay {}`", first + 1),
             ReplayHint::BySeed => "to see one, give `replay` its test and seed".to_owned(),
         };
         let rows = String::from_iter(places.iter().map(|place| self.row(*place)));
-        format!("{}; {how}:\n{rows}", count(places.len() as u64, &kind))
+        format!("{}; {how}:\n{rows}", count(places.len() as u64, kind))
     }
 }

@@ -161,7 +161,7 @@ impl Notice {
             }
             Notice::GoingBack { problems, only_confirms } => {
                 let advice = if *only_confirms { "; Ctrl-C keeps the runs so far" } else { "" };
-                (Info, format!("Going back to {}{advice}", count(*problems, "earlier problem")))
+                (Info, format!("First rerunning what showed {}{advice}", count(*problems, "earlier problem")))
             }
             Notice::CostlyPoll { place } => (
                 Info,

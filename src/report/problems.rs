@@ -166,7 +166,7 @@ fn effect(problem: &Problem<'_>, summary: &CampaignResults) -> String {
         let own = symptom.failed_tests.get(&summary.index_of(&symptom.result));
         Some((own.or(symptom.failed_tests.first())?, name_of_symptom(symptom, diagnosis)))
     });
-    let (mut effect, name, tests) = match failing {
+    let (mut effect, name, tests) = match failing.clone() {
         Some((test, name)) => {
             (format!("This fails {}", name_of(&summary.tests[*test].test)), name, problem.failed_tests().len())
         }
@@ -178,7 +178,9 @@ fn effect(problem: &Problem<'_>, summary: &CampaignResults) -> String {
     if problem.is_only_of_challenges(summary) {
         effect += ", which the course calls optional";
     }
-    if name != headline(finding, problem.diagnosis(), &result.wording.terms) {
+    // The name of a rule adds nothing to the sentence about a wrong step, unless it says how a test fails.
+    let is_news = failing.is_some() || problem.diagnosis().step.is_none();
+    if is_news && name != headline(finding, problem.diagnosis(), &result.wording.terms) {
         effect += &format!(": {name}");
     }
     effect += match problem.harm() {

@@ -13,6 +13,8 @@ pub(crate) enum Expectation {
     Exit(Vec<i32>),
     Says(Regex),
     Never(Regex),
+    /// A problem has a finding of a rule with such a name. Only JSON shows those names.
+    Rule(Regex),
     /// One of the report's first `among` locations is in the declaration around one of the `places`.
     PointsAt {
         among: usize,
@@ -39,6 +41,7 @@ impl Expectation {
             ("exit", _) => Ok(Expectation::Exit(value.split(' ').map(code).collect::<Result<_, _>>()?)),
             ("says", _) => Ok(Expectation::Says(pattern()?)),
             ("never", _) => Ok(Expectation::Never(pattern()?)),
+            ("rule", _) => Ok(Expectation::Rule(pattern()?)),
             ("first", _) => Ok(Expectation::PointsAt { among: 1, places: places()? }),
             ("line", _) => Ok(Expectation::PointsAt { among: 3, places: places()? }),
             ("at", _) => Ok(Expectation::BeginsAt(Place::parse(value)?)),
@@ -59,10 +62,12 @@ impl Expectation {
             },
             Expectation::Says(pattern) if pattern.is_match(report) => Ok(()),
             Expectation::Says(pattern) => Err(format!("the report does not say /{pattern}/")),
-            Expectation::Never(pattern) => match pattern.find(report) {
+            Expectation::Never(pattern) => match pattern.find(&format!("{report}\n{}", names_in_json(ended))) {
                 Some(found) => Err(format!("the report must never say /{pattern}/, but says {:?}", found.as_str())),
                 None => Ok(()),
             },
+            Expectation::Rule(pattern) if pattern.is_match(&names_in_json(ended)) => Ok(()),
+            Expectation::Rule(pattern) => Err(format!("no problem has the rule /{pattern}/")),
             Expectation::PointsAt { among, places } => points_at(&locations(report, *among), places, sources),
             Expectation::BeginsAt(Place { file, line }) => match first_line(report) {
                 Some(found) if Path::new(found).ends_with(format!("{file}:{line}")) => Ok(()),
@@ -102,12 +107,24 @@ impl Place {
     }
 }
 
-/// Returns the place of the first line of code that a report shows. Of a check, only the last screen counts.
+/// Returns the names of the rules and the hints of all problems, one in each line.
+fn names_in_json(ended: &Ended) -> String {
+    let mut names = String::new();
+    for summary in ended.json_of("summary") {
+        for problem in summary["problems"].as_array().into_iter().flatten() {
+            let lists = ["also", "causes"].into_iter().flat_map(|key| problem[key].as_array().into_iter().flatten());
+            for name in lists.chain([&problem["rule"], &problem["hint"]]).filter_map(|name| name.as_str()) {
+                names += &format!("{name}\n");
+            }
+        }
+    }
+    names
+}
+
+/// Returns the place of the first line of code that a report shows.
 pub(crate) fn first_line(report: &str) -> Option<&str> {
     let arrow = Regex::new(r"--> (\S+\.go:\d+)").expect("it is a pattern");
-    let rows_of_parts = Regex::new(r"\n\n\d[A-Z]? (to \w+)? ").expect("it is a pattern");
-    let start = rows_of_parts.find_iter(report).last().map_or(0, |rows| rows.start());
-    Some(arrow.captures_at(report, start)?.get(1)?.as_str())
+    Some(arrow.captures(report)?.get(1)?.as_str())
 }
 
 /// Returns the first different locations in a report, each as the name of a file without its folder, and a line.

@@ -55,7 +55,7 @@ fn each_expectation_can_fail() -> Result<(), Failed> {
     sources.write("a.go", "package a\nfunc f() {\n}\nfunc g() {\n}\nfunc h() {\n}\ntype t int\n");
     let ended = Ended {
         code: Some(1),
-        stdout: br#"{"type": "summary", "rules_not_watched": ["timer rule"]}"#.to_vec(),
+        stdout: br#"{"type": "summary", "rules_not_watched": ["timer rule"], "problems": [{"rule": "one", "also": ["count"]}]}"#.to_vec(),
         stderr: "Data race --> src/a.go:3, a.go:3, b.go:8, a.go:5 and a.go:7".into(),
     };
     for (key, value, is_met) in [
@@ -65,6 +65,9 @@ fn each_expectation_can_fail() -> Result<(), Failed> {
         ("says", "deadlock", false),
         ("never", "deadlock", true),
         ("never", "data race", false),
+        ("never", "count", false),
+        ("rule", "one", true),
+        ("rule", "data race", false),
         ("first", "a.go:2", true),
         ("first", "a.go:4", false),
         ("line", "a.go:8 a.go:4", true),

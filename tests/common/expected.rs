@@ -24,7 +24,7 @@ pub(crate) fn expect(expected: Expected) -> Value {
     // Most impostors break more rules later.
     let test = ["test", expected.test, "-n", "1", "--strict", "--stop-at-error"];
     let ended = bench.run(&[&test[..], &["--out", "out", "--message-format", "json"]].concat());
-    ended.says(1, &["\n1 run: ", expected.rule, expected.evidence]);
+    ended.says(1, &["\n1 run: "]);
     let [run] = &ended.json_of("run")[..] else { panic!("there was one run: {ended:?}") };
     let failure = &run["failure"];
     assert_eq!(run["outcome"], expected.outcome, "{failure}");
@@ -38,9 +38,11 @@ pub(crate) fn expect(expected: Expected) -> Value {
     let again = bench.shell(command);
     again.says(1, &[]);
     let verbose = bench.run(&[&test[..], &["--traces", "none", "--verbose"]].concat());
-    assert_eq!(finding(&again.stderr, expected.rule), finding(&verbose.stderr, expected.rule));
-    let brief = finding(&ended.stderr, expected.rule);
-    assert!((1..=12).contains(&brief.len()) && !ended.stderr.contains(" at src/"), "{}", ended.stderr);
+    verbose.says(1, &[expected.rule, expected.evidence]);
+    assert_eq!(evidence(&again.stderr), evidence(&verbose.stderr));
+    let report = ended.stderr.lines().skip_while(|line| !line.starts_with("error: "));
+    let rows = report.take_while(|line| !line.is_empty()).count();
+    assert!((1..=20).contains(&rows) && !ended.stderr.contains(" at src/"), "{}", ended.stderr);
     let trace = std::fs::read(bench.path(run["trace"].as_str().expect("it left a trace"))).expect("it is there");
     assert!(again.stdout == trace, "the trace on stdout is not that of the campaign");
     failure.clone()
@@ -70,20 +72,9 @@ pub(crate) fn stands_at(failure: &Value, what: &str) {
     assert!(failure["evidence"].to_string().contains(&place), "{place} {failure}");
 }
 
-/// Returns the lines of a rule's last description, up to its trace or command. Omits the number of similar failures, and
-/// the other findings of the run.
-fn finding<'a>(stderr: &'a str, rule: &str) -> Vec<&'a str> {
-    let start = stderr.rfind(&format!("\n  {rule} at ")).map_or(stderr.len(), |start| start + 1);
-    let mut lines = Vec::new();
-    let mut is_other = false;
-    for line in
-        stderr[start..].lines().take_while(|line| !line.starts_with("  trace ") && !line.starts_with("  repeat "))
-    {
-        is_other =
-            line.starts_with("  error: ") || line.starts_with("  warning: ") || is_other && line.starts_with("    ");
-        if !is_other {
-            lines.push(line.split("    1 of 1 run of ").next().unwrap_or(line));
-        }
-    }
-    lines
+/// Returns the rows of the first description that say what raftlab has seen.
+fn evidence(stderr: &str) -> Vec<&str> {
+    let mut lines = stderr.lines().skip_while(|line| !line.starts_with("  seen "));
+    let first = lines.next().unwrap_or_else(|| panic!("there is no evidence in:\n{stderr}"));
+    std::iter::once(first).chain(lines.take_while(|line| line.starts_with("    "))).collect()
 }

@@ -23,7 +23,7 @@ fn check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_after_the_ve
     let solution = with_interval(Solution::new(), 100, 40);
     let first = solution.run(&CHECK);
     first.says(1, &["too many heartbeats"]);
-    assert!(!first.stderr.contains("Going back"), "{}", first.stderr);
+    assert!(!first.stderr.contains("First rerunning"), "{}", first.stderr);
 
     // Without an edit, the student knows that, and wants the whole report.
     let again = solution.run(&CHECK);
@@ -35,23 +35,28 @@ fn check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_after_the_ve
         let ended = solution.run(&CHECK);
         ended.says(
             1,
-            &["Going back to 1 earlier problem", "Still there: too many heartbeats, in beat\n", "add --no-fail-fast"],
+            &[
+                "First rerunning what showed 1 earlier problem",
+                "Still there: too many heartbeats, in beat\n",
+                "add --no-fail-fast",
+            ],
         );
         assert_eq!(runs(&ended).len(), 1, "{}", ended.stderr);
     }
     solution.run(&["replay", "--out", "trace.log"]).says(1, &["problem 1 of 1"]);
 
     let without_rule = solution.run(&["check", CHECK[1], "-n", "2", "--rules", "all,-heartbeat-rate"]);
-    without_rule.says(0, &["Still open: too many heartbeats, in beat (not seen in these runs"]);
+    without_rule.says(0, &["Still there: too many heartbeats, in beat (not seen in these runs"]);
 
     // A campaign of other tests does not forget it.
     let solution = with_interval(solution, 50, 100);
     solution.run(&["check", "3C/persist3", "-n", "1"]).says(0, &[]);
     let fixed = solution.run(&[&CHECK[..], &["-j", "1"]].concat());
-    fixed.says(0, &["Fixed since the last check: too many heartbeats", "No errors"]);
+    fixed.says(0, &["Fixed: too many heartbeats", "No errors"]);
+    assert_eq!(fixed.stderr.matches("Fixed").count(), 1, "{}", fixed.stderr);
     let position = |text: &str| fixed.stderr.find(text).unwrap_or_else(|| panic!("no `{text}` in {}", fixed.stderr));
     assert!(position("Fixed: too many heartbeats, in beat (not in 30 new runs)") > position("course tests passed"));
-    assert!(position("Passes now: too many heartbeats, in beat") < position("passed  TestBasicAgree3B"));
+    assert!(position("Not confirmed yet: too many heartbeats, in beat") < position("passed  TestBasicAgree3B"));
     solution.run(&["check", "--confirm", "3A"]).says(2, &["no earlier problem"]);
 }
 
@@ -85,7 +90,7 @@ fn problem_of_a_search_is_repeated_and_stays_open_until_it_is_confirmed() {
     for _ in 0..2 {
         solution
             .run(&["check", TEST, "-n", "3"])
-            .says(0, &["Not seen: the code panicked in Make (4 of the ", &command]);
+            .says(0, &["Not confirmed yet: the code panicked in Make (4 of the ", &command]);
     }
     solution
         .run(&["check", TEST, "--confirm"])
@@ -98,7 +103,7 @@ fn problem_in_a_lab_that_no_longer_compiles_stays_open() {
     let solution = of_2026().with("kvsrv1/lock/lock.go", "Acquire() {", "Acquire() {\n\tpanic(\"wrong\")");
     solution.run(&check).says(1, &["wrong"]);
     let solution = solution.with("kvsrv1/lock/lock.go", "panic(\"wrong\")", "panic(wrong)");
-    solution.run(&check[..3]).says(2, &["Going back", "passed  TestReliablePut", "undefined: wrong"]);
+    solution.run(&check[..3]).says(2, &["First rerunning", "passed  TestReliablePut", "undefined: wrong"]);
     let solution = solution.with("kvsrv1/lock/lock.go", "panic(wrong)", "");
     solution.run(&check).says(0, &["Fixed: "]);
 }
@@ -190,5 +195,5 @@ fn mistake_is_not_fixed_if_only_its_symptom_is_gone() {
     let solution = solution.with("raft/election.go", "if rf.mayVote(args)", "if rf.role != Leader && rf.mayVote(args)");
     solution
         .line("check 3A/many-elections --confirm --rules all,-role-transitions,-wrong-step")
-        .says(0, &["Still open: a second vote in one term, in lead"]);
+        .says(0, &["Still there: a second vote in one term, in lead"]);
 }

@@ -23,26 +23,27 @@ fn repair_in_a_function_that_no_report_has_named_gets_an_answer() {
         .with("raft/replication.go", "rf.role = Leader", "rf.role, rf.votedFor = Leader, -1")
         .with("raft/raft.go", "\t\trf.applyCh <- message\n", repeats)
         .with("raft/raft.go", "// Make starts", &format!("{helper}// Make starts"));
-    solution.line(&format!("{check} -n 12")).says(1, &["out of order", "list all open problems"]);
+    solution.line(&format!("{check} -n 12")).says(1, &["out of order"]);
 
     let solution = solution.with("raft/raft.go", "rand.Intn(40) == 0", "rand.Intn(40) < 0");
     let ended = solution.line(check);
-    ended.says(1, &["Fails again: a second vote", "commands applied out of order", "the check ends here"]);
+    ended.says(1, &["Still there: a second vote", "commands applied out of order", "the check ends here"]);
     assert_order(&ended, &["commands applied out of order", "Still there: a second vote"]);
 
     // This campaign lacks the test of the second problem.
     solution.line("check 3A/many-elections").says(1, &[]);
     let listed = solution.line("problems");
-    listed.says(0, &[" replay 2"]);
+    listed.says(0, &[" replay NUMBER"]);
     let rows = Vec::from_iter(listed.text().split_whitespace()).join(" ");
     assert!(
-        rows.starts_with("1 error a second vote in one term, in lead (seen in 3A/many-elections) 2 fixed? commands"),
+        rows.starts_with("1 error a second vote in one term, in lead (seen in 3A/many-elections) - error commands"),
         "{rows}"
     );
-    assert!(rows.ends_with("in 3C/unreliable-churn)"), "{rows}");
+    let (_, run) = rows.strip_suffix(')').and_then(|rows| rows.rsplit_once("seen in ")).expect("it names its run");
+    assert!(run.starts_with("3C/unreliable-churn --seed "), "{rows}");
     let solution = solution.with("raft/raft.go", "rand.Intn(40) < 0", "rand.Intn(40) == 0");
-    solution.line("replay 2 --out trace.log").says(1, &["problem 2 of 2 from an earlier command", "\nerror: "]);
-    solution.line("replay 3").says(2, &["there is no problem 3"]);
+    solution.line(&format!("replay {run} --out trace.log")).says(1, &["\nerror: "]);
+    solution.line("replay 2").says(2, &["there is no problem 2"]);
 }
 
 #[test]
@@ -57,12 +58,12 @@ fn new_failure_is_shown_before_old_problems_are_settled() {
         "\trf.snapshot = rf.persister.ReadSnapshot()[:1]",
     );
     let ended = solution.line(check);
-    ended.says(1, &["Passes now: too many heartbeats"]);
+    ended.says(1, &["Not confirmed yet: too many heartbeats"]);
     assert_order(
         &ended,
         &["FAILED TestPersist13C", "out of range", "course tests passed", "Fixed: too many heartbeats"],
     );
-    ended.says(1, &["Not seen now: state that is not saved"]);
+    ended.says(1, &["Not confirmed yet: state that is not saved"]);
 }
 
 #[test]

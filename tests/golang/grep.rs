@@ -56,11 +56,18 @@ fn runs_that_failed_the_test_are_told_from_those_that_broke_a_rule() {
     let sentence =
         format!("matched in {panicked} of 12 failed runs ({failed} of the {failed} that failed the test itself)");
     solution.run(&["grep", "bad luck"]).says(0, &[&sentence]);
+    let others = 12 - panicked;
+    let sentence =
+        format!("matched in {panicked} of {panicked} runs with problem 1 and 0 of {others} runs of the same");
+    solution.run(&["grep", "bad luck", "1"]).says(0, &[&sentence]);
     for (runs, traces) in [("--failed", 12), ("--failed-test", failed), ("1", panicked)] {
         assert_eq!(solution.run(&["grep", "-l", "TEST", runs]).text().lines().count(), traces, "{runs}");
     }
     let checked = solution.line("check 3A/initial-election -n 12");
-    let name =
-        checked.stderr.lines().find_map(|line| line.strip_prefix("Trace: ")).expect("the report names its trace");
+    let name = checked
+        .stderr
+        .lines()
+        .find_map(|line| line.strip_prefix("  trace   ")?.split(' ').next())
+        .expect("the report names its trace");
     solution.run(&["grep", "bad luck", name]).says(0, &[]);
 }

@@ -38,14 +38,12 @@ fn three_bugs_are_reported_once_each_and_followed_through_a_fix() {
     ended.says(1, &["course tests: 16/20 passed", "failing: TestUnreliableOneKey4A (4 of 4)", "limit 10: broken"]);
     let expected = ["exactly once: course-failure", "durable before visible: safety", "heartbeat rate: limit"];
     assert_eq!(problems(&ended), expected, "{}", ended.stderr);
-    for rule in ["exactly once", "durable before visible", "heartbeat rate"] {
-        assert_eq!(ended.stderr.matches(&format!("\n  {rule} at ")).count(), 1, "{}", ended.stderr);
-    }
+    ended.says(1, &["was executed twice", " 2  error    state that is not saved", " 3  error    too many heartbeats"]);
     assert!(ended.stderr.lines().count() <= 80, "{}", ended.stderr);
     assert_eq!(course_verdict(&ended), course_verdict(&play("--rules none --traces none")));
 
     let without_rule = play("--rules all,-heartbeat-rate --traces none");
-    without_rule.says(1, &["--rules has turned off 1 rule: heartbeat rate"]);
+    without_rule.says(1, &["--rules has turned off 1 rule"]);
     assert_eq!(problems(&without_rule), expected[..2]);
     play("--stop-at-error --traces none").says(1, &["course tests: 0/20 passed, 20 unknown"]);
 
@@ -55,9 +53,8 @@ fn three_bugs_are_reported_once_each_and_followed_through_a_fix() {
         .with("raft/replication.go", "// lead makes", "\n\n// lead makes")
         .with_gallery_bug("getstate-without-lock");
     let ended = solution.run(&["test", "3A", "3C/persist1", "4A/kv-one-key", "-n", "4", "--seed", "53"]);
-    let (gone, kept) =
-        ("gone: durable before visible in persist", "still there: exactly once in Apply, heartbeat rate in beat");
-    ended.says(1, &["since raftlab-runs", gone, kept, "new: data race on "]);
+    ended.says(1, &["Not confirmed yet: state that is not saved before a message, in persist", "New: a data race on "]);
+    assert_eq!(ended.stderr.matches("New: ").count(), 1, "{}", ended.stderr);
 }
 
 #[test]
@@ -69,8 +66,7 @@ fn problem_behind_an_earlier_panic_is_not_fixed() {
     let panics = "\trf.role, rf.matchIndex[rf.me] = Follower, 0\n";
     let solution = solution.with("raft/replication.go", "\trf.role = Follower\n", panics);
     let ended = solution.run(&check);
-    ended.says(1, &["Not checked, because its runs ended too early: too many heartbeats", "New since the last check"]);
-    ended.says(1, &["Not checked: too many heartbeats, in beat (its runs ended too early)"]);
+    ended.says(1, &["Not confirmed yet: too many heartbeats, in beat (its runs ended too early)", "New: "]);
     assert!(!ended.stderr.contains("Fixed"), "{}", ended.stderr);
 }
 
@@ -142,7 +138,7 @@ fn habits_that_resemble_mistakes_pass() {
     let racy = solution.with("kvraft/client.go", "\tck.sequence++", "\tcalls++\n\tck.sequence++");
     let ended = racy.test("4A/kv-one-key 4A/kv-one-partition");
     ended.says(1, &["data race on calls", "course tests: 2/2 passed"]);
-    assert!(!ended.stderr.contains("kinds") && !ended.stderr.contains("DEADLOCK"), "{}", ended.stderr);
+    assert!(!ended.stderr.contains("kinds") && !ended.stderr.contains("deadlock"), "{}", ended.stderr);
 }
 
 /// A small sample of `benches/mutants/pairs.py`.

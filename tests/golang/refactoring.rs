@@ -54,7 +54,7 @@ fn record_and_baseline_of_an_earlier_release_follow_a_renamed_function() {
 
 #[test]
 fn edited_test_confirms_no_fix_and_keeps_no_problem_open() {
-    const CHANGED: &str = "Not checked, because its test has changed";
+    const CHANGED: &str = "(its test has changed)";
     let check = |solution: &Solution, steps: &str| {
         solution
             .0

@@ -27,12 +27,15 @@ fn all_commands_count_the_same_problems_and_list_each_once() {
     let tests = "3A/initial-election 3B/concurrent-starts 3C/persist1 -n 2";
     for command in ["test", "check --no-fail-fast"] {
         let ended = solution.line(&format!("{command} {tests} --message-format json"));
-        ended.says(1, &[" 4  error    too many heartbeats, in beat (raft/replication.go:"]);
+        ended.says(1, &[" 4  error    too many heartbeats, in beat (src/raft/replication.go:"]);
         assert_four_answers(
             &ended,
-            r"Found 4 problems\..*\nerror: (?s:.*)--> \S+\.go:\d+",
+            r"Found 4 problems\. Start with the report above, at \S+\.go:\d+",
             "After your fix, run: raftlab check 3A/",
         );
+        let reports = regex::Regex::new(r"(?m)^error: .*\n  --> \S+\.go:\d+, in ").unwrap();
+        assert_eq!(reports.find_iter(&ended.stderr).count(), 1, "{}", ended.stderr);
+        assert!(!ended.stderr.contains("match truth"), "only --verbose names rules:\n{}", ended.stderr);
         assert_eq!(ended.json_of("summary")[0]["problems"].as_array().unwrap().len(), 4);
         assert_eq!(solution.line("problems").text().matches("  error  ").count(), 4);
     }
@@ -48,20 +51,27 @@ fn fix_is_answered_although_its_run_has_other_known_errors() {
 
     let solution = solution.with("raft/persist.go", SAVED[1], SAVED[0]);
     let ended = solution.line(check);
-    ended.says(1, &["Passes now: state that is not saved", "Found 2 problems."]);
-    let failing =
-        words(&ended).split_once("Fails again: ").unwrap().1.split_once("passed ").map(|(names, _)| names.to_owned());
-    assert!(!failing.unwrap_or_default().contains("not saved"), "{}", ended.stderr);
+    ended.says(1, &["Not confirmed yet: state that is not saved", "Found 2 problems."]);
+    assert!(!words(&ended).contains("Still there: state that is not saved"), "{}", ended.stderr);
 
-    // One run cannot confirm the fix, but the problem is no longer an error.
+    // One run cannot confirm the fix, but the problem is no longer among the numbered ones.
     let listed = solution.line("problems");
-    listed.says(0, &["have not come back"]);
-    assert_eq!(listed.text().matches("  error  ").count(), 2, "{}", listed.text());
-    assert!(listed.text().contains(" 3  fixed?   state that is not saved"), "{}", listed.text());
+    listed.says(0, &["a fix is not confirmed yet"]);
+    assert!(listed.text().contains(" 2  error  ") && !listed.text().contains(" 3  "), "{}", listed.text());
+    assert!(listed.text().contains(" -  error    state that is not saved"), "{}", listed.text());
 
     let solution = solution.with("raft/persist.go", SAVED[0], SAVED[1]);
     solution.line("test 3A/initial-election -n 1").says(1, &[]);
-    assert!(!solution.line("problems").text().contains("fixed?"), "the bug is back");
+    assert!(!solution.line("problems").text().contains(" -  error    state that"), "the bug is back");
+}
+
+#[test]
+fn problem_can_be_shrunk_although_its_run_later_panics() {
+    let assertion = "rf.matches(peer, rf.log.lastIndex()+1)\n_ = rf.log.Entries[rf.matchIndex[peer]]";
+    let solution = Solution::new().with("raft/replication.go", MATCHED[0], assertion);
+    solution.line("test 3B/basic-agree -n 1").says(1, &["Found 1 problem."]);
+    solution.line("shrink --time-budget 5s -o small.toml").says(0, &["written to small.toml"]);
+    solution.line("test small.toml -n 1").says(1, &[]);
 }
 
 #[test]
@@ -71,7 +81,11 @@ fn annotations_name_the_failure_as_the_summary_does() {
     let solution = solution.with("raft/replication.go", MATCHED[0], "rf.nextIndex[peer] = prev + len(entries) + 1");
     let ended = solution.line("gate 3B/basic-agree --github --search-budget 1s");
     ended.says(1, &["TestBasicAgree3B fails "]);
-    assert_four_answers(&ended, r"The gate fails(?s:.*)Found \d problem.*\nerror: ", "raftlab replay");
+    assert_four_answers(
+        &ended,
+        r"The gate fails(?s:.*)\nfailing: TestBasicAgree3B(?s:.*)Found \d problem",
+        "raftlab replay",
+    );
     let title = regex::Regex::new(r"(?m)^::error title=[a-z ]{20,} \(\d+ runs\)").unwrap();
     assert!(title.is_match(ended.text()) && ended.text().contains("::TestBasicAgree3B fails "), "{}", ended.text());
 }
@@ -110,6 +124,6 @@ fn terminal_keeps_the_first_report_until_ctrl_c() {
     let output = String::from_utf8_lossy(&output);
     let (_, after_report) = output.split_once("error: ").unwrap();
     assert!(!after_report.contains("passed  Test"), "lines about tests would push the report away:\n{output}");
-    assert_eq!(output.matches("Rule: durable before visible").count(), 1, "{output}");
+    assert_eq!(output.matches("error: ").count(), 1, "{output}");
     assert!(after_report.contains("Found 1 problem."), "{output}");
 }

@@ -531,7 +531,7 @@ mod grep {
         let bench = Bench::new();
         for slice in ["1", "2"] {
             let ended = bench.run(&["test", CHEAP, "-n", "4", "--out", slice, "--partition", &format!("{slice}/2")]);
-            ended.says(0, &["grep PATTERN", "--plain-traces"]);
+            ended.says(0, &["they are compressed", "grep PATTERN"]);
         }
         bench.run(&["merge", "1", "2", "--out", "merged"]).says(0, &[]);
         for folders in [&["1", "2"][..], &["merged"]] {

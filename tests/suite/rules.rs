@@ -132,7 +132,7 @@ broken! {
         test: "2B/basic-agree",
         outcome: "violated",
         servers: &["S0", "S1", "S2"],
-        evidence: "5 s later, none of them serves yet",
+        evidence: "5 s later, none of them leads the newest term",
     },
 
     needless_resignation_is_reported: Expected {

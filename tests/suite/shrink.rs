@@ -1,6 +1,5 @@
 //! `raftlab shrink`: small scenarios that fail like a run. The impostors have the same mistakes as bugs of the gallery.
 
-use crate::common;
 use crate::common::Bench;
 
 /// Runs with faults: the impostor, the test, the seed, and the name of the rule.
@@ -72,7 +71,7 @@ fn random_losses_become_steps() {
     assert!(text.contains("\n  lose the reply to the ") && !text.contains("\"unreliable\""), "{text}");
     assert!(text.lines().any(|line| line.starts_with("  get ") && line.ends_with("FAILS")), "{text}");
     let arguments = ["test", "small.toml", "-n", "1", "--traces", "none"];
-    bench.run(&arguments).says(1, &["exactly once"]);
+    bench.run(&arguments).says(1, &["a write to key"]);
     let reference = Bench::new();
     reference.write("small.toml", &text);
     reference.run(&arguments).says(0, &[]);

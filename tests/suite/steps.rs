@@ -49,7 +49,7 @@ fn failure_names_its_step_and_replay_command() {
     let bench = Bench::new();
     bench.write("my tests.toml", &file("own", "one \"a\"\nsleep 0 to 900 ms\nexpect \"b\" at index 1"));
     let ended = bench.run(&["test", "my tests.toml", "-n", "2", "--message-format", "json"]);
-    let evidence = ["\"a\" was applied at index 1; expected \"b\"", "line 7 of its file: expect \"b\" at index 1"];
+    let evidence = ["\"a\" was applied at index 1; expected \"b\"", "`expect \"b\" at index 1` (line 7 of"];
     ended.says(1, &["FAILED my-tests/own", "value at ", evidence[0], evidence[1]]);
     for run in ended.json_of("run") {
         let failure = &run["failure"];
@@ -221,7 +221,7 @@ fn clients_use_the_key_value_service() {
 #[test]
 fn failures_in_the_background_end_the_test() {
     let ended = play("background {\n one 1\n expect 2 at index 1\n}\nrepeat 50 times { sleep 1 s }", &["-n", "1"]);
-    ended.says(1, &["1 was applied at index 1; expected 2", "line 7 of its file: expect 2 at index 1"]);
+    ended.says(1, &["1 was applied at index 1; expected 2", "`expect 2 at index 1` (line 7 of"]);
     assert!(ended.json_of("run")[0]["virtual_time_us"].as_u64().expect("it has one") < 3_000_000);
     let ended = play("background { sleep 30 s }\nwait for background within 2 s", &["-n", "1"]);
     ended.says(1, &["completion", "have not ended 2s later"]);

@@ -2,7 +2,18 @@
 #![cfg(unix)]
 
 use crate::common::Bench;
-use crate::common::summary::{assert_four_answers, interrupted_at};
+use crate::common::summary::{assert_four_answers, interrupted_at, last_screen};
+
+#[test]
+fn passing_campaign_fits_a_small_terminal() {
+    let ended = Bench::new().run(&["test", "2C", "-n", "1"]);
+    let screen = last_screen(&ended.stderr);
+    assert_eq!(screen.lines().count(), ended.stderr.lines().count(), "{}", ended.stderr);
+    for text in ["2C/figure8-unreliable", "8 runs passed, 0 failed", "limit 10", "limit 5000", "digest ", "traces in "]
+    {
+        assert!(screen.contains(text), "no `{text}` in:\n{screen}");
+    }
+}
 
 #[test]
 fn long_campaign_estimates_time_and_space_from_its_first_runs() {

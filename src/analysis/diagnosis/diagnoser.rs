@@ -249,6 +249,7 @@ impl Diagnoser<'_> {
             ));
         }
         let of_duty = found.step.as_ref().and_then(|step| step.duty.known_bug());
+        let of_duty = of_duty.filter(|_| !explainer.blames_other_code(&found));
         Diagnosis { hint: of_duty.or_else(|| mistake_of_rule(finding, self.listing)).map(str::to_owned), ..found }
     }
 

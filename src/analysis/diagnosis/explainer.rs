@@ -96,6 +96,18 @@ impl<'a> StepLocator<'a> {
         Some(SourceLocation::new(file, only.first))
     }
 
+    /// Returns whether a diagnosis has traced its wrong step back to an old reply or to an earlier step. The usual mistake behind
+    /// that duty is then not the cause, and its hint would contradict the report.
+    pub(super) fn blames_other_code(&self, found: &Diagnosis) -> bool {
+        let Some(WrongStep { step, .. }) = self.wrong.iter().find(|wrong| Some(wrong.missed_duty()) == found.step)
+        else {
+            return false;
+        };
+        let first_actor = found.locations.first().and_then(|first| first.actor);
+        let begins_earlier = first_actor.is_some_and(|actor| actor.step[1] < step.at);
+        begins_earlier || step.statements.iter().any(|statement| self.stale_reply(step, statement).is_some())
+    }
+
     pub(super) fn is_rust(&self) -> bool {
         *self.terms == Vocabulary::Rust
     }

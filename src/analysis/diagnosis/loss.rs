@@ -54,7 +54,8 @@ pub(super) fn has_reached(
     let field = field.rsplit('.').next().unwrap_or(field);
     // A call decodes its message at once. What the code encodes itself waits on the disk.
     let is_saved = encoder.as_ref().and_then(|place| listing.line_at(place)).is_some_and(|line| line.encodes());
-    let has_failed_there = diagnosis.locations.iter().any(|line| Some(line.source()) == encoder);
+    let is_at_gob = |line: &Location| Some(line.source()) == encoder || is_saved && decodes(line, listing);
+    let has_failed_there = diagnosis.locations.iter().any(is_at_gob);
     if is_saved && !has_failed_there && !history.is_some_and(|history| history.activity.has_restored()) {
         return false;
     }
@@ -71,6 +72,10 @@ pub(super) fn has_reached(
     // A field that gob has left out is zero. So a line that has read no zero has used another value of that name.
     let mut fitting = wrong.step.accesses.iter().filter(|access| access.was_zero || encoder.is_none());
     has_decoded || fitting.any(|access| listing.line_at(&access.stack[0]).is_some_and(|line| reads(&line, field)))
+}
+
+fn decodes(location: &Location, listing: &Listing) -> bool {
+    listing.line_at(&location.source()).is_some_and(|line| line.names_field("Decode"))
 }
 
 /// Returns whether the function around a line of a diagnosis reads the `field`.

@@ -76,7 +76,7 @@ impl StepLocator<'_> {
         let decides = |line: &SourceLine<'_>| line.compares() || line.is_in_predicate();
         let (_, stack) =
             path[end.map_or(0, |end| end + 1)..].iter().find(|(_, stack)| self.line_is(&stack[0], decides))?;
-        choice(stack, format!("{} tested this {}", step.server, occasion(step)))
+        choice(stack, format!("{} evaluated this condition {}", step.server, occasion(step)))
     }
 
     pub(super) fn last_use(&self, step: &ServerStep, variable: ServerVariable) -> Option<CandidateLine> {

@@ -61,7 +61,7 @@ pub(crate) fn find_solution(args: &SolutionArgs, own: BuiltIn<'_>) -> Result<Box
 
 fn open_go(solution: GoSolution) -> Result<Box<dyn Solution>, CommandError> {
     #[cfg(feature = "go")]
-    return Ok(super::go::GoLabs::open(solution, None));
+    return Ok(Box::new(super::go::GoLabs::open(solution, None)));
     #[cfg(not(feature = "go"))]
     Err(CommandError::usage(format!(
         "there is a Go solution in {}, but {}\nOr test raftlab's own Raft:\n  {} --reference",

@@ -33,6 +33,7 @@ pub(super) struct GoLabs {
     implementation: Implementation,
     /// The version of Go, once it is chosen.
     toolchain: Option<Toolchain>,
+    is_base: bool,
     // `prepare` sets the remaining fields.
     name: String,
     digest: Option<String>,
@@ -42,11 +43,12 @@ pub(super) struct GoLabs {
 }
 
 impl GoLabs {
-    pub(super) fn open(solution: GoSolution, toolchain: Option<Toolchain>) -> Box<dyn Solution> {
+    pub(super) fn open(solution: GoSolution, toolchain: Option<Toolchain>) -> GoLabs {
         let programs = Programs::new(&solution);
         let implementation = programs.clone().into();
         let name = String::new();
-        Box::new(GoLabs {
+        GoLabs {
+            is_base: false,
             solution,
             programs,
             implementation,
@@ -55,7 +57,7 @@ impl GoLabs {
             digest: None,
             builds: None,
             lease: None,
-        })
+        }
     }
 
     fn builds(&self) -> Option<&Arc<LazyGoBuilder>> {
@@ -92,7 +94,7 @@ impl Solution for GoLabs {
         if self.solution.has_reference_raft {
             return None;
         }
-        Some(GoLabs::open(self.solution.clone().on_reference_raft().ok()?, self.toolchain.clone()))
+        Some(Box::new(GoLabs::open(self.solution.clone().on_reference_raft().ok()?, self.toolchain.clone())))
     }
 
     fn version_in(&self, package: &Path) -> Option<Box<dyn Solution>> {
@@ -104,7 +106,7 @@ impl Solution for GoLabs {
         if self.solution.has_reference_raft {
             solution = solution.on_reference_raft().ok()?;
         }
-        Some(GoLabs::open(solution, self.toolchain.clone()))
+        Some(Box::new(GoLabs { is_base: true, ..GoLabs::open(solution, self.toolchain.clone()) }))
     }
 
     fn worker_for(&self, tests: &[Arc<Test>]) -> WorkerKind {
@@ -221,7 +223,7 @@ impl Solution for GoLabs {
             Loader::with(solution, self.toolchain.insert(go).clone(), &cache, jobs.max(rayon::current_num_threads()));
         let go = args.go_version.insert(loader.version().to_owned());
         loader.prepare(crate::report::console::setting_up_go)?;
-        let builds = LazyGoBuilder::read(&loader, programs, &parts);
+        let builds = LazyGoBuilder::read(&loader, programs, &parts, self.is_base);
         let names: Vec<String> = parts.iter().map(|part| name_of(solution, *part)).collect();
         self.name = format!("the Go {} ({}, {go})", names.join(", "), origin_of(solution));
         self.digest = Some(builds.digest() + &self.implementation.0.tester().mark());

@@ -310,7 +310,7 @@ impl<'a> Summary<'a> {
             limited.extend(chosen.iter().filter(|rule| off == 0 && summary.blind_share(rule) >= Some(NOTABLE_SHARE)));
         }
         let missed = kinds_of_bugs(&limited).map(|kinds| format!(", so raftlab can miss bugs in {kinds}"));
-        Some(format!("{what}{}; --verbose has details.", missed.unwrap_or_default()))
+        Some(format!("{what}{}. This is no error; --verbose says why.", missed.unwrap_or_default()))
     }
 
     /// Answers the first two questions.

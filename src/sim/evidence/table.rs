@@ -55,7 +55,7 @@ facts! {
         => "the network became reliable at {at}; since then {} of {all} servers {servers:?} could communicate, but \
             had no leader", servers.len();
     StillNobodyServes { seconds: u64, terms: Vec<(Incarnation, Term)> }
-        => "{seconds} s later, none of them serves yet: {}", words::in_terms(terms);
+        => "{seconds} s later, none of them leads the newest term: {}", words::in_terms(terms);
     LedUndisturbed { leader: Incarnation, term: Term }
         => "{leader} led term {term}, and every server that could be reached had heard from it";
     WentToTermUndisturbed { server: Incarnation, term: Term, at: Instant }
@@ -476,7 +476,7 @@ facts! {
     BackgroundNotEnded { time: Duration }
         => "the test steps in the background have not ended {time:?} later";
     InStep { line: usize, step: String }
-        => "the test was at line {line} of its file: {step}";
+        => "the test had reached its step `{step}` (line {line} of the test's file)";
     WrongIndex { index: Index, expected_index: Index }
         => "the command is at index {index}, expected {expected_index}";
     CommandRejected { leader: ServerId }

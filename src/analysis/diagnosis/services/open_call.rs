@@ -85,7 +85,7 @@ impl StepLocator<'_> {
             &handler,
             SourceLine::compares,
             reply.at,
-            "the handler tested this before that reply",
+            "the handler evaluated this condition before that reply",
         ));
         Some(found.line(self.at_handler(&handler, reply.at, &format!("the handler answered {}", reply.message))))
     }

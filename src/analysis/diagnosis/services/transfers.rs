@@ -157,7 +157,12 @@ impl StepLocator<'_> {
                     "{from} still sends {}, and the leader {to} answers {reply} to {}",
                     transfer.call.name, transfer.arguments
                 ))
-                .line(self.at_last(&path, SourceLine::compares, *at, "the handler tested this before that reply"))
+                .line(self.at_last(
+                    &path,
+                    SourceLine::compares,
+                    *at,
+                    "the handler evaluated this condition before that reply",
+                ))
                 .function(self.at_handler(&path, *at, "the handler gave that reply"))
                 .line(self.at_stack(&transfer.sender.stack, transfer.at, "the other group sends it here")),
         )

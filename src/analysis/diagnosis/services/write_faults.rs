@@ -113,7 +113,7 @@ impl<'a> StepLocator<'a> {
                 &path,
                 SourceLine::compares,
                 *at,
-                "the handler tested this before that reply",
+                "the handler evaluated this condition before that reply",
             )),
             None => missed("although it did not lead"),
         };
@@ -143,7 +143,12 @@ impl<'a> StepLocator<'a> {
             |place: &SourceLocation| path.iter().any(|access| self.are_in_one_function(&access.stack[0], place));
         let line = match store.and_then(|store| store.stack.iter().find(|place| entered(place))) {
             Some(place) => self.at_place(place, Some(at), "this line has stored other writes, but not this one"),
-            None => self.at_last(&path, SourceLine::compares, at, "the service tested this last for that entry"),
+            None => self.at_last(
+                &path,
+                SourceLine::compares,
+                at,
+                "the service evaluated this condition last for that entry",
+            ),
         };
         found.on(server.server).line(line).line(self.at_taker(at, "the service took that entry here"))
     }

@@ -282,7 +282,7 @@ mod tests {
         let violation = history.illegal(6_000, &[1, 2]);
         assert_says(&violation, "S0 crashed or was disconnected at 001.000000; since then 2 of 3 servers [S1, S2]");
         assert_says(&violation, "since then none of them has begun a new term");
-        assert_says(&violation, "5 s later, none of them serves yet: S1.1 in term 1, S2.1 in term 1");
+        assert_says(&violation, "5 s later, none of them leads the newest term: S1.1 in term 1, S2.1 in term 1");
     }
 
     #[test]
