@@ -78,6 +78,8 @@ pub(crate) struct FindingDescription<'a> {
     pub(crate) mistakes: Vec<&'a KnownBug>,
     /// Whether the reader must not learn the run's seed.
     pub(crate) is_secret: bool,
+    /// Whether even a short description has the path of the trace, instead of its name.
+    pub(crate) shows_trace_path: bool,
 }
 
 impl<'a> FindingDescription<'a> {
@@ -102,6 +104,7 @@ impl<'a> FindingDescription<'a> {
             explanation: None,
             mistakes: vec![],
             is_secret: false,
+            shows_trace_path: false,
         }
     }
 
@@ -250,14 +253,16 @@ impl<'a> FindingDescription<'a> {
         if self.is_secret {
             return lines.text();
         }
+        if detail == DetailLevel::Short && !self.shows_trace_path {
+            let name = trace_name(result).filter(|_| !self.is_unwritten());
+            lines.labelled("trace", name.map(|name| format!("{name} (for `raftlab show`)")));
+        } else {
+            lines.labelled("trace", result.trace.as_ref().map(|trace| trace.display().to_string()));
+        }
+        lines.labelled("repeat", Some(replay.of_run(result)));
         if detail == DetailLevel::Short {
-            let trace = trace_name(result).filter(|_| !self.is_unwritten());
-            lines.labelled("trace", trace.map(|name| format!("{name} (for `raftlab show`)")));
-            lines.labelled("repeat", Some(replay.of_run(result)));
             return lines.text();
         }
-        lines.labelled("trace", result.trace.as_ref().map(|trace| trace.display().to_string()));
-        lines.labelled("repeat", Some(replay.of_run(result)));
         if let Some(query) = SuggestedQuery::about(result, finding, diagnosis) {
             lines.labelled("debug", Some(format!("{} {} {}", replay.of_run(result), query.options, query.position)));
         }
@@ -276,12 +281,13 @@ impl<'a> FindingDescription<'a> {
                 _ => shown.says == fact.text(terms),
             })
         };
+        let headline = headline(self.finding, self.diagnosis, terms);
         let is_shown = |fact: &&Fact| match fact {
             // The headline already says what the wrong step has done.
             Fact::MissedDuty { .. } if self.diagnosis.step.is_some() => false,
             // This only has the name of a check.
             Fact::NoticedBy { .. } => detail == DetailLevel::Full,
-            _ => detail != DetailLevel::Short || !is_said(fact),
+            _ => detail != DetailLevel::Short || !is_said(fact) && fact.text(terms) != headline,
         };
         let (notes, facts): (Vec<&Fact>, Vec<&Fact>) = self.finding.evidence.iter().partition(|fact| fact.is_note());
         let text = Vec::from_iter(facts.into_iter().filter(is_shown).map(|fact| fact.text(terms))).join("\n");

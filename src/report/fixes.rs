@@ -102,7 +102,8 @@ pub(super) fn answer_lines(verdict: &Verdict<'_>, names_all: bool) -> Vec<String
         for changed in &changes {
             let Some(change) = changed.change.filter(|change| answer(*change, "").0 == wanted) else { continue };
             // The summary lists this problem anyway, and the student has not tried to fix it.
-            if change == ProblemChange::StillThere && !changed.is_edited && !names_all {
+            let is_first = verdict.changes.current.first().is_some_and(|first| std::ptr::eq(first, *changed));
+            if change == ProblemChange::StillThere && !changed.is_edited && !is_first && !names_all {
                 continue;
             }
             let is_old_news = wanted == FixAnswer::NotConfirmed && changed.has_passed_before;

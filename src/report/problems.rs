@@ -30,6 +30,7 @@ const NAMED: usize = 4;
 pub(crate) struct ProblemPage {
     pub(crate) width: usize,
     listing: Listing,
+    shows_trace_paths: bool,
 }
 
 /// The report of a problem that a command shows while it goes on.
@@ -43,22 +44,34 @@ pub(crate) struct EarlyProblem {
 impl ProblemPage {
     /// Returns the page for stderr.
     pub(crate) fn new(listing: &Listing) -> ProblemPage {
-        ProblemPage { width: report_width(), listing: listing.clone() }
+        ProblemPage { width: report_width(), listing: listing.clone(), shows_trace_paths: false }
     }
 
     pub(crate) fn with_width(self, width: usize) -> ProblemPage {
         ProblemPage { width, ..self }
     }
 
+    pub(crate) fn with_trace_paths(self) -> ProblemPage {
+        ProblemPage { shows_trace_paths: true, ..self }
+    }
+
     fn describe<'a>(&self, verdict: &Verdict<'a>, place: usize) -> FindingDescription<'a> {
         let mut description = describe(&verdict.problems, place, verdict.summary);
         description.width = self.width;
+        description.shows_trace_path = self.shows_trace_paths;
         description.is_allowed =
             description.is_error && verdict.allows_errors && verdict.status == CampaignStatus::Passed;
-        for location in &mut description.locations {
+        description.locations = self.seen_from_here(&description.locations);
+        description
+    }
+
+    /// Gives lines the paths that the reader can open.
+    pub(super) fn seen_from_here(&self, locations: &[Location]) -> Vec<Location> {
+        let mut locations = locations.to_vec();
+        for location in &mut locations {
             location.file = self.listing.path_from_here(&location.file).display().to_string();
         }
-        description
+        locations
     }
 
     /// Returns the short report of the problem at `place`.
@@ -166,11 +179,11 @@ fn effect(problem: &Problem<'_>, summary: &CampaignResults) -> String {
         let own = symptom.failed_tests.get(&summary.index_of(&symptom.result));
         Some((own.or(symptom.failed_tests.first())?, name_of_symptom(symptom, diagnosis)))
     });
-    let (mut effect, name, tests) = match failing.clone() {
+    let (mut effect, name, tests) = match failing {
         Some((test, name)) => {
             (format!("This fails {}", name_of(&summary.tests[*test].test)), name, problem.failed_tests().len())
         }
-        None => (format!("Seen in {}", name_of(&result.test)), short_name(problem), problem.runs().len()),
+        None => (format!("Seen in {}", name_of(&result.test)), name_beside_headline(problem), problem.runs().len()),
     };
     if tests > 1 {
         effect += &format!(" and {}", count(tests as u64 - 1, "other test"));
@@ -178,9 +191,7 @@ fn effect(problem: &Problem<'_>, summary: &CampaignResults) -> String {
     if problem.is_only_of_challenges(summary) {
         effect += ", which the course calls optional";
     }
-    // The name of a rule adds nothing to the sentence about a wrong step, unless it says how a test fails.
-    let is_news = failing.is_some() || problem.diagnosis().step.is_none();
-    if is_news && name != headline(finding, problem.diagnosis(), &result.wording.terms) {
+    if name != headline(finding, problem.diagnosis(), &result.wording.terms) {
         effect += &format!(": {name}");
     }
     effect += match problem.harm() {
@@ -190,6 +201,15 @@ fn effect(problem: &Problem<'_>, summary: &CampaignResults) -> String {
         _ => ".",
     };
     effect
+}
+
+/// One wrong step can break several rules. The name of another rule than its own would suggest another repair.
+fn name_beside_headline(problem: &Problem<'_>) -> String {
+    let rules = problem.diagnosis().step.as_ref().map(|step| step.duty.rules()).unwrap_or_default();
+    match problem.symptoms.iter().find(|(symptom, _)| rules.contains(&symptom.finding.rule.as_str())) {
+        Some((symptom, diagnosis)) => name_of_symptom(symptom, diagnosis),
+        None => short_name(problem),
+    }
 }
 
 /// Says why a mistake has its place in the order.

@@ -136,7 +136,7 @@ pub(crate) fn used(bench: &Bench, page: &str) -> Option<Value> {
 /// clicks, filters, the search and links work. Returns what [`used`] has found.
 #[track_caller]
 pub(crate) fn opens_at_the_failure(bench: &Bench, drawn: &Ended, rule: &str, evidence: &str) -> Option<Value> {
-    drawn.says(0, &["VIOLATED", rule]);
+    drawn.says(0, &["error: "]);
     assert_eq!(drawn.text(), "page.html\n");
     let found = used(bench, "page.html")?;
     assert_eq!(found["rule"], rule, "{found}");

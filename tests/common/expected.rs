@@ -76,5 +76,7 @@ pub(crate) fn stands_at(failure: &Value, what: &str) {
 fn evidence(stderr: &str) -> Vec<&str> {
     let mut lines = stderr.lines().skip_while(|line| !line.starts_with("  seen "));
     let first = lines.next().unwrap_or_else(|| panic!("there is no evidence in:\n{stderr}"));
-    std::iter::once(first).chain(lines.take_while(|line| line.starts_with("    "))).collect()
+    std::iter::once(first)
+        .chain(lines.take_while(|line| line.starts_with("    ") && !line.contains("noticed by")))
+        .collect()
 }

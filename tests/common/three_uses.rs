@@ -43,7 +43,8 @@ impl OwnRaft<'_> {
         passed.says(0, &["4 runs passed, 0 failed", "limit 10\n", "limit 5000 ms\n"]);
         assert_four_answers(&passed, "No errors", "tests lack: raftlab check ");
         assert!(!passed.stderr.contains("reference"), "{}", passed.stderr);
-        let worst = Regex::new(r"(?m)^  (\d+ ms): (raftlab replay .*)").unwrap().captures(&passed.stderr).unwrap();
+        let verbose = shell(&format!("{job} --verbose"));
+        let worst = Regex::new(r"(?m)^  (\d+ ms): (raftlab replay .*)").unwrap().captures(&verbose.stderr).unwrap();
         let moment = shell(&worst[2]);
         assert!(moment.text().contains(" elected after "), "{}: {}", &worst[0], moment.text());
 
@@ -68,7 +69,7 @@ impl OwnRaft<'_> {
         tested.says(1, &["limit 10: broken"]);
         gated.says(1, &["too many heartbeats", "worse than "]);
         for ended in [tested, gated] {
-            assert_four_answers(&ended, r"Found 1 problem.*\nerror: (?s:.*)--> \S+:\d+", "raftlab replay ");
+            assert_four_answers(&ended, r"Found 1 problem.* at \S+:\d+", "raftlab replay ");
         }
 
         self.edit(self.slow_reelection);

@@ -49,12 +49,13 @@ fn etcd_passes_and_mistakes_of_its_adapter_do_not() {
     etcd.0.write("own.toml", &format!("[[test]]\nname = 'own'\nscenario = 'deposed-one-way'\nservers = 5\n{defaults}"));
     once(&etcd, "own.toml").says(0, &["1 run passed"]);
     // Versions before 3.7 have this bug.
-    once(&etcd, "L/deposed-reads --verdict-only").says(1, &["read index", "this run has the options"]);
+    once(&etcd, "L/deposed-reads --verdict-only").says(1, &["a read missed a command", "this run has the options"]);
 
     let etcd = etcd.with("adapter.go", "n.env.Store.Sync()", "defer n.env.Store.Sync()");
-    once(&etcd, "3A/initial-election").says(1, &["durable before visible", "--> go.etcd.io/", "changed from 0 to 1"]);
+    once(&etcd, "3A/initial-election")
+        .says(1, &["state that is not saved", "--> src/go.etcd.io/", "changed from 0 to 1"]);
     let etcd = etcd.with("adapter.go", "n.raw.Tick()", "go n.raw.Tick()");
-    once(&etcd, "3A/initial-election --rules data-race").says(1, &["data race", "--> go.etcd.io/"]);
+    once(&etcd, "3A/initial-election --rules data-race").says(1, &["data race", "--> src/go.etcd.io/"]);
     let etcd = etcd.with_settings("[library]\nown = [\"go.etcd.io/rafd\"]");
     once(&etcd, "3A").says(2, &["raftlab.toml", "\"go.etcd.io/rafd\", which the adapter does not import"]);
 }
@@ -63,7 +64,8 @@ fn etcd_passes_and_mistakes_of_its_adapter_do_not() {
 fn hashicorp_passes_without_late_messages_and_stalls_in_its_own_code() {
     let Some(hashicorp) = debian("hashicorp") else { return };
     let tests = "3A/re-election 3B/basic-agree 3C/persist1 3D/snapshot-init";
-    once(&hashicorp, &format!("{tests} --rules=-data-race")).says(0, &["4 runs passed", "matchIndex: match truth"]);
+    once(&hashicorp, &format!("{tests} --rules=-data-race --verbose"))
+        .says(0, &["4 runs passed", "matchIndex: match truth"]);
     let steps = "one\nstall all for 5 ms\nlet next = leader + 1\ntransfer leadership to next\nsleep 1 s\nstart 7 on next at index 2";
     hashicorp.0.write("own.toml", &format!("[[test]]\nname = \"transfer\"\nservers = 3\nsteps = '''\n{steps}'''"));
     let ended = hashicorp.run(&["replay", "own.toml", "--seed", "1", "--rules=-data-race"]);
@@ -135,11 +137,11 @@ fn adapter_and_its_library_share_the_registered_types_of_gob() {
 fn tinykv_runs_without_an_adapter() {
     once(&tinykv(), "3A/re-election 3B/rejoin 3C/persist1 --strict").says(0, &["(TinyKV", "3 runs passed"]);
     let wrong = tinykv().with("raft/raft.go", "&Progress{Next:", "&Progress{Match: r.RaftLog.last().Index, Next:");
-    once(&wrong, "3B/rejoin").says(1, &["match truth", "&Progress{Match: r.RaftLog"]);
+    once(&wrong, "3B/rejoin").says(1, &["a matchIndex beyond", "&Progress{Match: r.RaftLog"]);
     let wrong = tinykv().with("raft/rawnode.go", "Term: saved.Term, Vote: saved.Vote, ", "");
     // Like a solution of project 2A, this one also reads its members only from `Config.peers`.
     let wrong = wrong.with("raft/rawnode.go", "members.Nodes", "members.Nodes[:0]");
-    once(&wrong, "3C/persist1").says(1, &["term monotonicity"]);
+    once(&wrong, "3C/persist1 --verbose").says(1, &["term monotonicity"]);
     let empty =
         tinykv().with("raft/rawnode.go", "(*RawNode, error) {", "(*RawNode, error) { return nil, nil }\nfunc f() {");
     once(&empty, "3A").says(2, &["Raft is not started: `NewRawNode`"]);
@@ -149,7 +151,7 @@ fn tinykv_runs_without_an_adapter() {
 fn new_adapter_says_what_to_write_and_checks_its_settings() {
     let empty = Solution(Bench::new());
     empty.run(&["new", "--adapter", "src"]).says(0, &["an empty Go adapter"]);
-    once(&empty, "3A").says(1, &["not written yet: create your server", "--> adapter.go:"]);
+    once(&empty, "3A").says(1, &["not written yet: create your server", "--> src/adapter.go:"]);
     let listed = empty.run(&["list"]).text().to_owned();
     assert!(listed.contains("3X/swarm-3") && !listed.contains("4A"), "{listed}");
     once(&empty, "4A").says(2, &["a library only runs the tests of Raft"]);

@@ -181,9 +181,13 @@ fn bug_that_the_tests_no_longer_reach_is_not_fixed() {
 
     let solution = solution.with("raft/flag.go", "true", "false");
     let ended = solution.line("check 3A/initial-election --confirm");
-    assert_sentences(&ended, 0, &["Not checked: too many heartbeats, in beat (these tests no longer reach line "]);
+    assert_sentences(
+        &ended,
+        0,
+        &["Not confirmed yet: too many heartbeats, in beat (these tests no longer reach line "],
+    );
     assert!(!ended.stderr.contains("Fixed"), "{}", ended.stderr);
-    assert!(solution.line("problems").text().contains(" 1  unclear "));
+    assert!(solution.line("problems").text().contains(" -  error    too many heartbeats"));
 
     let solution = solution.with("raft/replication.go", sleeps, "time.Sleep(heartbeatInterval)");
     solution.line("check 3A/initial-election --confirm").says(0, &["Fixed: too many heartbeats"]);

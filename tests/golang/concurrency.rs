@@ -37,8 +37,8 @@ fn race_is_reported_once_and_changes_neither_the_run_nor_the_course_verdict() {
     let solution = with_bug("getstate-without-lock");
     let (watched, plain) = (solution.test("3A --verbose"), solution.test("3A --rules none"));
     watched.says(1, &["data race on Raft.currentTerm", "in GetState, holding no lock", "course tests: 3/3 passed"]);
-    solution.test("3A").says(1, &["--> raft/", "read it, holding no lock", "data race on Raft.currentTerm"]);
-    let (_, report) = watched.stderr.rsplit_once("\nVIOLATED ").expect("the report follows the single runs");
+    solution.test("3A").says(1, &["--> src/raft/", "read it, holding no lock", "data race on Raft.currentTerm"]);
+    let (_, report) = watched.stderr.split_once("\nerror: ").expect("the report follows the single runs");
     let writes: Vec<&str> = report.lines().filter(|line| line.trim_start().starts_with("written at")).collect();
     assert!(writes.iter().any(|line| line.ends_with("in campaign, holding rf.mu")), "{writes:?}");
     assert_eq!(writes.len(), BTreeSet::from_iter(&writes).len(), "{writes:?}");
@@ -79,7 +79,7 @@ fn stalls_do_not_move_the_limit_of_heartbeats() {
         solution.run(&["test", "mine.toml", "-n", "40", "--traces", "none"])
     };
     play(100).says(0, &["40 runs passed"]);
-    play(90).says(1, &["heartbeat rate", "40 passed their test, but broke a rule"]);
+    play(90).says(1, &["too many heartbeats", "40 passed their test, but broke a rule"]);
 }
 
 const WASTE: &str = "package raft
@@ -121,7 +121,7 @@ fn lock_orders_and_leaks_are_warnings_with_lines() {
         "takes b at raft/waste.go:12, holding a",
         "wait at raft/waste.go:22",
     ];
-    solution.test("mine.toml").says(0, &[&["lock order", "goroutine leak"], &lines[..]].concat());
+    solution.test("mine.toml --verbose").says(0, &[&["lock order", "goroutine leak"], &lines[..]].concat());
 }
 
 #[test]
@@ -131,7 +131,7 @@ fn command_that_changes_in_the_log_is_reported() {
         .with_services()
         .with_bug(patch)
         .test("5B/shards-join-leave")
-        .says(1, &["changed command", "and is now"]);
+        .says(1, &["the code changed a command", "and is now"]);
 }
 
 #[cfg(feature = "grade")]

@@ -164,13 +164,13 @@ fn mistakes_that_the_course_rejects_are_named() {
             "if rf.currentTerm == 0 {\nreturn -1, false\n}\nreturn rf.currentTerm, rf.role",
         )
         .with("raft/snapshot.go", "index <= rf.log.baseIndex()", "index < rf.log.baseIndex()+110");
-    solution.test_with(1).says(1, &["limit memory", "out of memory"]);
+    solution.test_with(1).says(1, &["out of memory"]);
     solution.test_with(2).says(1, &["unknown service raft in raft.RequestVote"]);
     solution.test_with(4).says(1, &["Call using raft.RequestVoteArgs as type *raft.RequestVoteArgs"]);
     solution.test_with(5).says(0, &[]);
     solution.test_with(6).says(1, &["unknown method Vote"]);
-    solution.test_with(7).says(1, &["Start returns the index -1"]);
-    solution.test("snapshot-basic").says(1, &["log size"]);
+    solution.test_with(7).says(1, &["Start accepts no command"]);
+    solution.test("snapshot-basic --verbose").says(1, &["log size"]);
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn habits_of_correct_services_pass() {
     }
     solution.test("kv-snapshot-unreliable-recover").says(0, &[]);
     solution.test("controller-basic shards-rejection --rules none").says(0, &["course tests: 2/2 passed"]);
-    solution.test("controller-minimal --rules none").says(1, &["kept shards"]);
+    solution.test("controller-minimal --rules none").says(1, &["shards moved without need"]);
     let ended = solution.with("kvraft/client.go", "func MakeClerk", "func NewClerk").test("kv-basic");
     ended.says(2, &["where the course's tester calls your code: undefined: kvraft.MakeClerk"]);
 }
@@ -209,7 +209,7 @@ fn the_tester_of_2021_does_not_read_saved_snapshots() {
     solution.test("2D").says(0, &["only run by name: 2D/snapshot-all-crash 2D/snapshot-init", "course tests: 5/5"]);
     solution.test("snapshot-basic snapshot-init").says(0, &["course tests: 1/1 passed · other tests: 1/1 passed"]);
     let later = solution.with("raft/test_test.go", "Basic", "AllCrash");
-    later.test("snapshot-install-crash").says(1, &["restore snapshot"]);
+    later.test("snapshot-install-crash").says(1, &["a saved snapshot is invalid"]);
 }
 
 #[test]
@@ -269,7 +269,7 @@ fn misleading_names_in_messages_cause_no_findings() {
         ("LastIncludedTerm", "Epoch"),
     ];
     let solution = names.iter().fold(Solution::new(), |solution, (from, to)| solution.renamed(from, to));
-    let ended = solution.test("3A rejoin backup figure8 unreliable-agree snapshot-install-un-crash --strict");
+    let ended = solution.test("3A rejoin backup figure8 unreliable-agree snapshot-install-un-crash --strict --verbose");
     ended.says(0, &["8 runs passed", "rules: no findings"]);
     // The calibration only sends one snapshot, so nothing confirms the field for its term.
     ended.says(0, &["2 rules could not check anything", ": snapshot traffic, snapshot progress"]);

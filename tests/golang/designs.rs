@@ -148,7 +148,9 @@ fn another_style_hides_no_mistake() {
     let solution = Solution::new().with_bug(include_str!("../../labs/go/bugs/votes-twice.patch")).in_style(1);
     let source = std::fs::read_to_string(solution.0.path("src/raft/raft.go")).expect("it is text");
     assert!(["votedForSeen int", "assign_", " struct{ "].iter().all(|change| source.contains(change)), "{source}");
-    solution.run(&["test", "many-elections", "-n", "3"]).says(1, &["vote uniqueness", "--> raft/election.go:75"]);
+    solution
+        .run(&["test", "many-elections", "-n", "3"])
+        .says(1, &["a second vote in one term", "--> src/raft/election.go:75"]);
 }
 
 #[test]

@@ -87,11 +87,12 @@ fn problem_of_a_search_is_repeated_and_stays_open_until_it_is_confirmed() {
 
     let solution = solution.with("raft/raft.go", "panic(\"rare\")", "");
     let command = format!("check {TEST} --confirm");
-    for _ in 0..2 {
-        solution
-            .run(&["check", TEST, "-n", "3"])
-            .says(0, &["Not confirmed yet: the code panicked in Make (4 of the ", &command]);
-    }
+    let check = ["check", TEST, "-n", "3"];
+    solution.run(&check).says(0, &["Not confirmed yet: the code panicked in Make (4 of the ", &command]);
+    // The student has been told, so later checks only count the problem.
+    let again = solution.run(&check);
+    again.says(0, &["Not confirmed yet: 1 older problem", &command]);
+    assert!(!again.stderr.contains("panicked"), "{}", again.stderr);
     solution
         .run(&["check", TEST, "--confirm"])
         .says(0, &["Fixed: the code panicked in Make", "only reran the tests of earlier"]);
@@ -128,7 +129,7 @@ fn two_mistakes_with_one_rule_have_their_own_answers() {
     solution.line(check).says(1, &[", in campaign"]);
     let solution = solution.with("raft/election.go", "\targs :=", "\trf.persist()\n\targs :=");
     let ended = solution.line(check);
-    ended.says(1, &["Not checked: state that is not saved before a message, in campaign", ", in RequestVote"]);
+    ended.says(1, &["Not confirmed yet: state that is not saved before a message, in campaign", ", in RequestVote"]);
     assert!(!ended.stderr.to_lowercase().contains("still there"), "{}", ended.stderr);
 
     let ended = solution.with("raft/log.go", "package raft", "// A comment.\npackage raft").line(check);
@@ -143,27 +144,25 @@ fn wrong_step_is_only_judged_by_runs_whose_steps_are_compared() {
     let test = "test 3A/initial-election -n 16";
     solution.line(&format!("{test} --out plain")).says(0, &["no findings"]);
     solution.line(&format!("{test} --time-budget 1h")).says(0, &["no findings"]);
-    solution.line(&format!("{test} --until-failure --out search")).says(0, &["wrong step"]);
+    solution.line(&format!("{test} --until-failure --out search")).says(0, &["Found 1 warning"]);
     solution.line("compare plain search").says(0, &["16 are identical", "`wrong step` is not compared"]);
-    solution.line(&format!("{test} --strict")).says(1, &["still there: wrong step"]);
-    solution
-        .line(test)
-        .says(0, &["still open: wrong step in AppendEntries (not seen in these runs, but the code has not changed)"]);
+    solution.line(&format!("{test} --strict")).says(1, &["Still there: a step that the paper forbids"]);
+    solution.line(test).says(0, &["in AppendEntries (not seen in these runs, but the code has not changed)"]);
 
     let solution = solution.with("raft/replication.go", wrong, right);
-    solution.line(test).says(0, &["not checked: wrong step"]);
+    solution.line(test).says(0, &["Not confirmed yet: a step that the paper forbids"]);
     solution.line(&format!("{test} --strict --seed 2")).says(0, &["the run that showed it must pass, too"]);
     solution.line("check 3A/initial-election --confirm").says(0, &["Fixed: "]);
 
     let solution = with_rare_panic().with("raft/replication.go", right, wrong);
-    solution.line("test 3A/initial-election -n 40 --strict").says(1, &["2 of 2: fails with --strict"]);
+    solution.line("test 3A/initial-election -n 40 --strict --verbose").says(1, &["2 of 2: fails with --strict"]);
 }
 
 #[test]
 fn error_of_a_later_part_stays_one_in_every_command() {
     let solution = Solution::new().with("raft/election.go", "if changed {", "if changed && reply.VoteGranted {");
     let ended = solution.line("check 3B/rejoin 3C/unreliable-agree -n 3 -q");
-    ended.says(1, &["VIOLATED 3B/rejoin", "6 runs: 1 error that a later part forbids"]);
+    ended.says(1, &["Seen in TestRejoin3B", "6 runs: 1 error that a later part forbids"]);
     solution.line("replay").says(1, &["\nerror: "]);
     solution.line("check 3B/rejoin 3C/unreliable-agree --confirm").says(1, &["\nerror: "]);
     // The repeated run alone does not fail, so the check must go on.
@@ -179,7 +178,7 @@ fn open_problems_of_an_earlier_release_move_into_the_record() {
     // Without its note about the solution's folder, a campaign is recognised by the name with the version of Go.
     let rename = "cd raftlab-runs/old; text=$(sed \"s/go1[.][0-9.]*/$(go env GOVERSION)/\" campaign.json); echo \"$text\" >campaign.json";
     solution.0.shell(rename).says(0, &[]);
-    solution.line("test 3B/basic-agree -n 1").says(0, &["still open: panic in Make"]);
+    solution.line("test 3B/basic-agree -n 1").says(0, &["Still there: the code panicked in Make (not seen"]);
     solution.line("clean --results").says(0, &[]);
     solution.0.shell("rm -r raftlab-runs/old").says(0, &[]);
     let solution = solution.with("raft/raft.go", "panic(\"rare\")", "");

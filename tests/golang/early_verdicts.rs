@@ -61,7 +61,7 @@ fn new_failure_is_shown_before_old_problems_are_settled() {
     ended.says(1, &["Not confirmed yet: too many heartbeats"]);
     assert_order(
         &ended,
-        &["FAILED TestPersist13C", "out of range", "course tests passed", "Fixed: too many heartbeats"],
+        &["FAILED TestPersist13C", "the code panicked in restore", "course tests passed", "Fixed: too many heartbeats"],
     );
     ended.says(1, &["Not confirmed yet: state that is not saved"]);
 }

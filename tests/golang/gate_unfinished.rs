@@ -30,8 +30,10 @@ fn gate(solution: &Solution, options: &str, code: i32, says: &[&str]) -> Ended {
 #[track_caller]
 fn assert_one_screen(ended: &Ended, place: &str) {
     let screen = super::common::summary::last_screen(&ended.stderr);
-    let line = screen.lines().skip_while(|row| !row.starts_with("The gate")).find(|row| row.contains("-->"));
-    assert!(line.is_some_and(|line| line.contains(place)), "{}", ended.stderr);
+    let line = ended.stderr.lines().find_map(|row| row.strip_prefix("  --> ")).expect(&ended.stderr);
+    let (source, _) = line.split_once(", ").expect(line);
+    assert!(line.contains(place) && screen.contains(&format!("above, at {source}.")), "{}", ended.stderr);
+    assert!(screen.contains("The gate fails"), "{}", ended.stderr);
 }
 
 #[test]
@@ -58,17 +60,17 @@ fn old_problem_passes_and_a_new_one_fails() {
         &solution,
         "--against main",
         0,
-        &["`panic in Make` is not new: main has it in iteration", "1 old problem remains"],
+        &["“panic in Make” is not new: main has it in iteration", "1 old problem remains"],
     );
     // The budget does not limit the runs that show whether a problem is new.
-    gate(&solution, "--against main --search-budget 0s", 0, &["`panic in Make` is not new"]);
+    gate(&solution, "--against main --search-budget 0s", 0, &["“panic in Make” is not new"]);
 
     let solution = solution.with_gallery_bug("getstate-without-lock");
     let failed = gate(
         &solution,
         "3A/initial-election --against main --search-budget 2s",
         1,
-        &["main does not show `data race in GetState` in ", "worse than main"],
+        &["main does not show “data race in GetState” in ", "worse than main"],
     );
     // Without the gate, the old panic would come first.
     let errors: Vec<&str> = failed.text().lines().filter(|line| line.starts_with("::error")).collect();

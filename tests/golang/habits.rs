@@ -106,7 +106,7 @@ fn assert_harmless(groups: Vec<Habits>) {
             "none",
         ]);
         assert!(steps.stderr.contains("rules: no findings"), "{:?}\n{}", habits.keys(), steps.stderr);
-        let ended = solution.test(tests);
+        let ended = solution.test(&format!("{tests} --verbose"));
         let context = format!("{:?}\n{}", habits.keys(), ended.stderr);
         assert_eq!(ended.code, Some(0), "{context}");
         let summary = ended.json_of("summary").remove(0);
@@ -159,7 +159,7 @@ fn refused_vote_must_not_restart_a_timer() {
         .with("raft/election.go", "\tif changed {", "\trf.restartTimer()\n\tif changed {")
         .with_habits(&only(&["remembers-when-it-last-heard"]));
     let play = ["test", "many-elections", "rejoin", "-n", "5", "--traces", "none"];
-    solution.run(&play).says(0, &["timer rule", "restarted its election timer"]);
+    solution.run(&play).says(0, &["Found 1 warning", "restarted its election timer although it refused"]);
 }
 
 /// With three servers, this Raft fails before it has shown anything.
@@ -168,7 +168,7 @@ fn names_alone_only_cause_warnings() {
     let solution = Solution::new()
         .beginning("raft/election.go", "campaign()", "if len(rf.peers) == 3 {\npanic(\"three\")\n}")
         .with("raft/election.go", "\t\trf.votedFor = args.CandidateId\n", "");
-    solution.test_with(2).says(0, &["WARNING", "grant rule", "could not confirm that"]);
+    solution.test_with(2).says(0, &["warning: S1 voted for S0, but votedFor is none", "could not confirm that"]);
     let doctor = solution.run(&["doctor"]).text().to_owned();
     assert!(doctor.contains("votedFor (by its name; unconfirmed"), "{doctor}");
 }

@@ -314,9 +314,9 @@ fn own_tests_can_be_played_and_replayed() {
         expect 1 at index 1";
     solution.0.write("mine.toml", &format!("[[test]]\nname = \"own\"\nservers = 3\nsteps = '''\n{steps}\n'''\n"));
     let ended = solution.run(&["test", "mine.toml", "-n", "2", "--message-format", "json"]);
-    ended.says(1, &["FAILED mine/own", "\"c\" was applied at index 1; expected 1"]);
+    ended.says(1, &["0 passed, 2 failed", "\"c\" was applied at index 1; expected 1"]);
     let seed = ended.json_of("run")[0]["seed"].as_str().expect("it has one").to_owned();
-    solution.run(&["replay", "mine.toml", "--seed", &seed]).says(1, &["FAILED mine/own"]);
+    solution.run(&["replay", "mine.toml", "--seed", &seed]).says(1, &["\"c\" was applied at index 1; expected 1"]);
 }
 
 const SKELETON: &str = "package kvraft

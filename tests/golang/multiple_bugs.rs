@@ -53,7 +53,7 @@ fn three_bugs_are_reported_once_each_and_followed_through_a_fix() {
         .with("raft/replication.go", "// lead makes", "\n\n// lead makes")
         .with_gallery_bug("getstate-without-lock");
     let ended = solution.run(&["test", "3A", "3C/persist1", "4A/kv-one-key", "-n", "4", "--seed", "53"]);
-    ended.says(1, &["Not confirmed yet: state that is not saved before a message, in persist", "New: a data race on "]);
+    ended.says(1, &["Fixed: state that is not saved before a message, in persist", "New: a data race on "]);
     assert_eq!(ended.stderr.matches("New: ").count(), 1, "{}", ended.stderr);
 }
 

@@ -96,7 +96,7 @@ fn waiting_with_the_lock_hides_no_wrong_commit() {
     let in_handlers = figure8().with("raft/replication.go", "rf.canApply.Broadcast()", delivers);
     for solution in [sleeps, in_handlers] {
         let ended = solution.line("test 3C/figure8 -n 10 -j 1 --fail-fast --traces none --verdict-only");
-        ended.says(1, &["commit certificate"]);
+        ended.says(1, &["a leader that commits too early"]);
     }
 }
 

@@ -14,13 +14,13 @@ fn search_goes_past_fast_heartbeats_to_rare_mistakes() {
         .says(1, &["Kill still waits at raft/raft.go"]);
     let search = |tests: &[&str]| {
         let ended = solution.run(&[&["test", "--until-new", "--time-budget", "5m", "-j", "1"], tests].concat());
-        ended.says(1, &["going past", "heartbeat rate", "A new problem"]);
+        ended.says(1, &["going past", "too many heartbeats", "A new problem"]);
         ended.stderr.rsplit("A new problem").next().expect("it is there").to_owned()
     };
     let new = search(&["3A", "--with-x-tests"]);
-    assert!(new.contains("Rule: quorum certificate") && new.contains("election.go"), "{new}");
+    assert!(new.contains("a leader without a majority of votes") && new.contains("election.go"), "{new}");
     let new = search(&["3X/swarm-log-4"]);
-    assert!(new.contains("Rule: commit certificate") && new.contains("the course never uses"), "{new}");
+    assert!(new.contains("a leader that commits too early") && new.contains("the course never uses"), "{new}");
 }
 
 #[test]
@@ -29,7 +29,7 @@ fn chained_faults_find_a_wrong_answer_and_a_lost_shard() {
         (
             include_str!("../cases/services/read-takes-an-older-read-of-its-clerk.patch"),
             "kv-chained",
-            "linearizability",
+            "results that fit no order",
         ),
         (
             include_str!("../cases/services/departure-forgotten-at-next-configuration.patch"),

@@ -67,5 +67,5 @@ fn edited_test_confirms_no_fix_and_keeps_no_problem_open() {
     check(&loses_log, "one \"b\"\nexpect \"b\" at index 1 on all servers within 1 s").says(1, &[]);
     check(&loses_log, "crash S0\nrestart S0\nsleep 1 s\none \"b\"").says(1, &["the log did not come back", CHANGED]);
     let prints = loses_log.beginning("raft/persist.go", "restore()", "println(\"restoring\")");
-    check(&prints, "sleep 1 s\none \"b\"").says(0, &[&format!("{CHANGED}: an acknowledged entry")]);
+    check(&prints, "sleep 1 s\none \"b\"").says(0, &[&format!("entry that is lost, in restore {CHANGED}")]);
 }

@@ -99,7 +99,7 @@ fn wrong_result_leads_to_the_first_missing_link() {
     let steps = "network unreliable\nrepeat 30 times { append \"k\" \"a\" }\nrestart all\nget \"k\" expecting \"b\"";
     write_test(&solution, "kvraft", 3, steps);
     let ended = solution.test("mine.toml");
-    ended.says(1, &["value read"]);
+    ended.says(1, &["a read returned a wrong value"]);
     assert!(!ended.stderr.contains("  why "), "{}", ended.stderr);
 }
 
@@ -132,9 +132,12 @@ fn mistakes_around_the_state_machine_lead_to_their_functions() {
 fn field_that_snapshots_leave_out_is_named() {
     let solution = of_2024_with("forgets-clerks-in-snapshots");
     let ended = solution.run(&["test", "4X/kv-copies-and-snapshots", "--fail-fast", "--traces", "none"]);
-    ended.says(1, &["exactly once", "replicas differ after index", "restored the snapshot through index"]);
+    ended.says(
+        1,
+        &["a write that is lost or repeated", "replicas differ after index", "restored the snapshot through index"],
+    );
     // No client of this test notices the loss.
-    let ended = solution.run(&[&["test", "4B/kv-snapshot-rpc", "--strict"], &ONCE[..]].concat());
+    let ended = solution.run(&[&["test", "4B/kv-snapshot-rpc", "--strict", "--verbose"], &ONCE[..]].concat());
     ended.says(1, &["replica state", "replicas differ after index", "course tests: 1/1 passed"]);
 }
 

@@ -65,7 +65,7 @@ fn tester_of_2025_counts_a_late_command_for_the_restarted_server() {
 fn call_that_outlasts_a_shutdown_has_its_line() {
     let solution = of_2025().with("raft1/raft.go", "\tdefer close(rf.applyCh)\n", "");
     let ended = solution.run(&[&["test", "4A/rsm-restart-submit"], &ONCE[..]].concat());
-    let line = "--> kvraft1/rsm/rsm.go:75, in Submit";
+    let line = "--> src/kvraft1/rsm/rsm.go:75, in Submit";
     ended.says(1, &[line, "a call of Submit has not returned since", "submit-outlasts-kill"]);
 }
 
@@ -155,7 +155,7 @@ fn diagram_opens_at_the_failure() {
 #[test]
 fn broken_version_order_has_the_courses_verdict() {
     let ended = with_bug("put-ignores-version").run(&[&["test", "server-concurrent"], &ONCE[..]].concat());
-    ended.says(1, &["version order", "course tests: 0/1 passed"]);
+    ended.says(1, &["version that contradicts its Puts", "course tests: 0/1 passed"]);
     assert!(!ended.stderr.contains("1 unknown"), "{}", ended.stderr);
 }
 
@@ -163,14 +163,14 @@ fn broken_version_order_has_the_courses_verdict() {
 fn race_in_the_single_server_has_its_line() {
     let solution = of_2026().with("kvsrv1/server.go", "\tkv.mu.Lock()\n\tdefer kv.mu.Unlock()\n", "");
     let ended = solution.run(&[&["test", "server-concurrent"], &ONCE[..]].concat());
-    ended.says(1, &["data race", "--> kvsrv1/store/store.go:"]);
+    ended.says(1, &["data race", "--> src/kvsrv1/store/store.go:"]);
 }
 
 #[test]
 fn single_server_has_no_role() {
     let locks = "\tkv.mu.Lock()\n";
     let solution = of_2026().with("kvsrv1/server.go", locks, &format!("{locks}\tpanic(\"not yet\")\n"));
-    let ended = solution.run(&[&["test", "server-put"], &ONCE[..]].concat());
+    let ended = solution.run(&[&["test", "server-put", "--verbose"], &ONCE[..]].concat());
     ended.says(1, &["not yet", "2/server-put; before any fault"]);
 }
 
@@ -179,7 +179,7 @@ fn single_server_has_no_role() {
 fn mistake_in_the_raft_of_a_group_has_its_line() {
     let solution = of_2026().with("raft1/replication.go", "peer, prev+len(entries)", "peer, rf.log.lastIndex()");
     let ended = solution.run(&["test", "shards-writers", "-n", "1", "--stop-at-error", "--traces", "none"]);
-    ended.says(1, &["match truth", "--> raft1/replication.go:", "matchIndex[S", "] of S"]);
+    ended.says(1, &["a matchIndex beyond", "--> src/raft1/replication.go:", "matchIndex[S", "] of S"]);
 }
 
 #[cfg(feature = "grade")]

@@ -123,8 +123,9 @@ fn check_busy_waiting_and_files(roots: &OsStr) {
             assert!(trace.contains(&format!("{line}\n")), "{version} lacks `{line}`:\n{trace}");
         }
         assert!(!trace.contains("discarded"), "{trace}");
-        run(&["test", "2.toml", "-n", "1"]).says(3, &["limit environment", "the file \"settings.json\"", "raft.go:"]);
-        run(&["replay", "4.toml", "--seed", "1"]).says(3, &["limit environment", "a pipe"]);
+        run(&["test", "2.toml", "-n", "1"])
+            .says(3, &["raftlab does not provide", "the file \"settings.json\"", "raft.go:"]);
+        run(&["replay", "4.toml", "--seed", "1"]).says(3, &["raftlab does not provide", "a pipe"]);
     }
 }
 

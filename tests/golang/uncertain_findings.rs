@@ -12,9 +12,11 @@ fn finding_that_depends_on_the_choice_of_a_field_is_a_warning_until_the_user_dec
         .with("raft/replication.go", "rf.canApply.Broadcast()", "rf.commitIndex = rf.horizon\nrf.canApply.Broadcast()")
         .with("raft/snapshot.go", "rf.canApply.Broadcast()", "rf.commitIndex = rf.horizon\nrf.canApply.Broadcast()");
     let setting = "\"Raft.commitIndex\" = \"commitIndex\"";
-    solution.test("backup").says(0, &["WARNING", "`commitIndex` and `horizon` both behave like commitIndex", setting]);
+    solution
+        .test("backup")
+        .says(0, &["Found 1 warning", "`commitIndex` and `horizon` both behave like commitIndex", setting]);
     let solution = solution.with_settings(&format!("[names]\n{setting}"));
-    solution.test("backup").says(1, &["commit certificate"]);
+    solution.test("backup").says(1, &["error: S1 committed index 2"]);
     let solution = solution.with_settings("[names]\n\"Raft.horizon\" = \"commitIndex\"");
     solution.test("backup").says(0, &["rules: no findings"]);
 }
@@ -25,7 +27,7 @@ fn candidate_that_fails_halfway_through_a_change_is_not_called_a_follower() {
     // The short runs that find the fields end before this term.
     let panics = format!("{CAMPAIGNS}if rf.currentTerm > 3 {{\ntime.Sleep(time.Millisecond)\npanic(\"halfway\")\n}}\n");
     let solution = Solution::new().with("raft/election.go", CAMPAIGNS, &panics);
-    solution.line("test 3A/many-elections -n 4").says(1, &["halfway", "; follower or candidate, "]);
+    solution.line("test 3A/many-elections -n 4 --verbose").says(1, &["halfway", "; follower or candidate, "]);
 }
 
 #[test]

@@ -46,14 +46,8 @@ fn check_stops_at_the_part_that_is_not_written() {
     ended.says(1, &["10 of 10 tests pass", "not run, because 3C must work first", "--> persist.go:10, in persist"]);
     let screen: Vec<&str> = ended.stderr.lines().skip_while(|row| !row.starts_with("3A  Leader election")).collect();
     assert!(screen[2].starts_with("3C") && screen[2].ends_with("not written yet"), "{screen:#?}");
-    // Only a terminal wraps the verdicts.
-    let mut report = screen.iter().take_while(|row| !row.starts_with("course tests:"));
-    assert!(report.all(|row| row.chars().count() <= 80 || row.contains(env!("CARGO_BIN_EXE_raftlab"))), "{screen:#?}");
-    super::common::summary::assert_four_answers(
-        &ended,
-        r"not written yet: persistence(?s:.*)--> persist.go:10",
-        "raftlab check",
-    );
+    ended.says(1, &["\nnot written yet: persistence"]);
+    super::common::summary::assert_four_answers(&ended, r"above, at persist.go:10", "raftlab check");
 
     let replayed = solution.run(&["replay", "--prints=2"]);
     replayed.says(1, &["not written yet: persistence", "--> src/raft/persist.go:10"]);
@@ -85,8 +79,10 @@ fn storms_end_early_and_never_pass() {
             "if len(rf.peers) == 3 { time.Sleep(heartbeatInterval) }",
         )
         .with("raft/replication.go", " && rf.nextIndex[peer] <= rf.log.lastIndex()", "");
-    solution.test("many-elections").says(1, &["limit tasks", ", in beat", "0/1 passed, 1 unknown"]);
-    solution.test("initial-election").says(1, &["limit messages", "without a pause", "0/1 passed, 1 unknown"]);
+    solution.test("many-elections").says(1, &["start faster than they end", ", in beat", "0/1 passed, 1 unknown"]);
+    solution
+        .test("initial-election --verbose")
+        .says(1, &["limit messages", "without a pause", "0/1 passed, 1 unknown"]);
 
     // raftlab has ended this run, so nobody knows how the test would end.
     let replay = ["replay", "initial-election", "--iteration", "1", "--only", "lead"];

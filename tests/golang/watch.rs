@@ -14,7 +14,7 @@ fn search_begins_with_the_last_failure_and_explains_at_once() {
     };
     let first = solution.run(&[&search[..], &["--max-fail", "2"]].concat());
     first.says(1, &[]);
-    assert_eq!(first.stderr.matches("--> raft/replication.go:").count(), 2, "{}", first.stderr);
+    assert_eq!(first.stderr.matches("--> src/raft/replication.go:").count(), 1, "{}", first.stderr);
     let second = solution.run(&search);
     second.says(1, &["the failed runs of the last campaign come first"]);
     assert!(order(&second).len() == 1 && order(&first).contains(&order(&second)[0]), "{}", second.stderr);
@@ -34,7 +34,7 @@ fn lab_is_compiled_when_its_first_test_is_due() {
     let solution = solution.with("raft/replication.go", WINS, FORGETS_VOTE);
     let ended =
         solution.run(&["test", "3X/vote-after-restart", "4A/kv-one-key", "--until-failure", "--strict", "-j", "1"]);
-    ended.says(1, &["--> raft/replication.go:"]);
+    ended.says(1, &["--> src/raft/replication.go:"]);
     assert!(!ended.stderr.contains("Go key/value service"), "{}", ended.stderr);
 }
 
@@ -124,7 +124,7 @@ mod terminal {
                 "state, _ := hex.DecodeString(string(rf.persister.ReadRaftState()))",
             );
         Terminal::start(&solution, "watch 3C/persist1").shows(&[
-            "Not checked: state that is not saved",
+            "Not confirmed yet: state that is not saved",
             "its rule could check none",
             " passed",
         ]);
@@ -146,7 +146,7 @@ mod terminal {
         let mut terminal = Terminal::start(&solution, "watch 3A/many-elections");
         terminal.shows(&["runs passed", "no test fails more often than"]);
         save(&correct.replace(WINS, FORGETS_VOTE));
-        terminal.shows(&["vote uniqueness", "--> raft/replication.go:", FORGETS_VOTE, "a fix must pass"]);
+        terminal.shows(&["gave up its vote", "--> raft/replication.go:", FORGETS_VOTE, "a fix must pass"]);
         save(&correct.replace(WINS, "rf.role = Boss"));
         terminal.shows(&["does not compile", "raft/replication.go:", "Boss", "waiting for the next save"]);
         // This changes the timing, and repairs nothing.
@@ -154,7 +154,7 @@ mod terminal {
         terminal.shows(&["--> raft/replication.go:", "a fix must pass"]);
         solution.line("check 3A/many-elections --confirm").says(1, &["Still there: a second vote in one term"]);
         std::fs::write(&file, &correct).expect("it can be written");
-        terminal.shows(&["FIXED a second vote in one term", "runs passed"]);
+        terminal.shows(&["Fixed: a second vote in one term", "runs passed"]);
         terminal.script.stdin.as_mut().expect("it is a pipe").write_all(b"\x03").expect("it reads");
         assert_eq!(terminal.script.wait().expect("it ends").code(), Some(130));
         assert_eq!(std::fs::read_dir(temporary).expect("it is there").count(), 0, "files are left");

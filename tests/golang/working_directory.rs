@@ -57,7 +57,7 @@ fn server_has_the_files_and_flags_of_go_test() {
 
     let run = |test: &str| solution.run(&["test", test, "-n", "1", "--traces", "none", "--verdict-only"]);
     run("3B/fail-no-agree").says(1, &["missing.json: No such file"]);
-    run("3A/many-elections").says(3, &["limit environment", "the file \"large.json\""]);
+    run("3A/many-elections").says(3, &["raftlab does not provide", "the file \"large.json\""]);
 
     let campaign = ["test", "3A/initial-election", "-n", "1", "--out", "src/results"];
     let resume = || solution.run(&[&campaign[..], &["--resume"]].concat());

@@ -102,7 +102,7 @@ fn feedback_states_a_cause_once_and_its_commands_work() {
         assert!(file == "grade.md" || page.matches("VIOLATED").count() == 1 && page.contains(", in beat"), "{page}");
         let command = page.lines().find_map(|line| line.trim().strip_prefix("repeat  ")).expect("there is one");
         let at_home = "export PATH=$(dirname \"$PROGRAM\"):$PATH";
-        school.shell(&format!("{at_home}; cd {folder} && {command}")).says(1, &["VIOLATED 3A/", "heartbeat rate"]);
+        school.shell(&format!("{at_home}; cd {folder} && {command}")).says(1, &["error: ", "heartbeat rate"]);
         let question = page.lines().find_map(|line| line.trim().strip_prefix("debug   ")).expect("there is one");
         school.shell(&format!("{at_home}; cd {folder} && {question}")).says(1, &["has not changed the run"]);
     }

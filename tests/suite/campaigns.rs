@@ -252,7 +252,7 @@ mod slices {
         let bench = Bench::impostor("wrong-command");
         let whole = play(&bench, "whole", &[]);
         let merged = merge(&bench, &slices_of_failures(&bench), &[]);
-        merged.says(1, &["VIOLATED 2A/initial-election", "state machine safety", "10 runs: 0 passed, 10 failed"]);
+        merged.says(1, &["error: servers applied different commands", "10 runs: 0 passed, 10 failed"]);
         assert_eq!((sums(&merged), table(&merged)), (sums(&whole), table(&whole)));
     }
 
@@ -260,7 +260,7 @@ mod slices {
     fn failures_of_one_cause_are_shown_once_and_counted() {
         let bench = Bench::impostor("wrong-command");
         bench.run(&["test", TESTS[0], "-n", "12", "--traces", "none", "--out", "out"]).says(1, &[]);
-        let merged = merge(&bench, &["out"], &[]);
+        let merged = merge(&bench, &["out"], &["--verbose"]);
         merged.says(1, &["12 of 12 runs of 2A/initial-election"]);
         assert_eq!(merged.stderr.matches("VIOLATED").count(), 1);
     }
@@ -410,7 +410,7 @@ mod without_end {
         let bench = Bench::new();
         let ended = play(&bench, "out", &[]);
         assert!(!ended.stderr.contains("failure rate"), "five runs say nothing: {}", ended.stderr);
-        play_on(&bench, &["-n", "10"]).says(0, &["failure rate (95 % confidence): each test at most 25.9 %"]);
+        play_on(&bench, &["-n", "10", "-v"]).says(0, &["failure rate (95 % confidence): each test at most 25.9 %"]);
         assert_eq!(ended.json_of("test")[0]["failure_rate_upper_95"], 0.450_719_728);
         assert_eq!(ended.json_of("summary")[0]["failure_rate_upper_95"], 0.258_865_551);
     }

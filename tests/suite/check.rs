@@ -23,8 +23,8 @@ fn course_comes_first_and_the_answers_last() {
         "2X  Beyond the course  1 of 1 test passes\n\n\
          course tests: 2 of 2 passed · other tests: 1 of 1 passed\n\
          heartbeats per second: at worst 10, limit 10\n\
-         re-election: at worst MS ms, limit 5000 ms\n\n\
-         No errors found. Each test had at least 100 runs, which cannot rule out a rare\n  bug.\n\n\
+         re-election: at worst MS ms, limit 5000 ms\n\
+         No errors found. Each test had 100 runs, which cannot rule out a rare bug.\n\
          To search longer: {} test {} --until-new --seed random\n\
          raftlab tested the reference, which is its built-in solution, and not your code.\n",
         env!("CARGO_BIN_EXE_raftlab"),
@@ -78,7 +78,7 @@ fn certain_failure_gets_three_runs_and_later_parts_none() {
     bench.run(&["view", "1", "--out", "run.html"]).says(0, &["problem 1 of"]);
     bench.run(&["shrink", "--time-budget", "1s"]).says(0, &["written to"]);
     bench.run(&["replay", "99"]).says(2, &["there is no problem 99"]);
-    bench.run(&["check", "--until-failure"]).says(2, &["use `raftlab test`"]);
+    bench.run(&["check", "--until-failure"]).says(2, &["unexpected argument '--until-failure'"]);
 }
 
 #[test]
@@ -90,5 +90,7 @@ fn check_ends_a_hang_in_rust_and_test_goes_on() {
     };
     let checked = failure("check");
     assert_eq!([&checked["rule"], &failure("test")["rule"]], ["limit hang", "time limit"]);
-    bench.shell(&format!("{} --only lead", checked["replay"].as_str().unwrap())).says(1, &["limit hang"]);
+    bench
+        .shell(&format!("{} --only lead", checked["replay"].as_str().unwrap()))
+        .says(1, &["ended the run here as a hang"]);
 }

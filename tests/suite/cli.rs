@@ -94,11 +94,11 @@ mod usage {
         bench.write("my lab's.toml", &include_str!("../../labs/2A.toml").replacen("part = \"2A\"", "part = \"X\"", 1));
         let arguments = ["test", "X/re-election", "-n", "1", "--lab", "my lab's.toml", "--message-format", "json"];
         let ended = bench.run(&arguments);
-        ended.says(1, &["PANICKED X/re-election"]);
+        ended.says(1, &["error: the code panicked", "Seen in X/re-election"]);
         let run = &ended.json_of("run")[0];
         assert_eq!(run["part"], "X");
         let again = bench.shell(run["failure"]["replay"].as_str().expect("there is a command"));
-        again.says(1, &["PANICKED X/re-election"]);
+        again.says(1, &["error: the code panicked", "Seen in X/re-election"]);
     }
 
     #[test]
@@ -233,10 +233,7 @@ mod output {
         ended.says(0, &["2 runs passed, 0 failed"]);
         assert_eq!(ended.stderr.lines().count(), 1, "{}", ended.stderr);
         let ended = Bench::impostor("panics").run(&["test", CHEAP, "-n", "2", "-q", "--traces", "none"]);
-        ended.says(
-            1,
-            &["PANICKED 2A/initial-election  iteration ", "2 of 2 runs", "repeat", "2 runs: 0 passed, 2 failed"],
-        );
+        ended.says(1, &["error: the code panicked", "repeat", "2 runs: 0 passed, 2 failed"]);
     }
 
     #[test]
@@ -247,15 +244,15 @@ mod output {
         assert_eq!(count(Bench::new(), &verbose, "passed 2A/initial-election  iteration"), 12);
         assert_eq!(count(Bench::new(), &arguments, "iteration "), 0);
         // All runs fail with the same cause. It is shown once, at the end.
-        assert_eq!(count(Bench::impostor("panics"), &arguments, "PANICKED 2A"), 1);
-        assert_eq!(count(Bench::impostor("panics"), &arguments, "12 of 12 runs of 2A/initial-election"), 1);
+        assert_eq!(count(Bench::impostor("panics"), &arguments, "error: the code panicked"), 1);
+        assert_eq!(count(Bench::impostor("panics"), &verbose, "12 of 12 runs of 2A/initial-election"), 1);
         assert_eq!(count(Bench::impostor("panics"), &verbose, "PANICKED 2A"), 13);
     }
 
     #[test]
     fn there_are_no_more_workers_than_runs() {
         let bench = Bench::new();
-        bench.run(&["test", CHEAP, "-n", "2", "-j", "1024"]).says(0, &["2 workers"]);
+        bench.run(&["test", CHEAP, "-n", "2", "-j", "1024", "-v"]).says(0, &["2 workers"]);
     }
 
     #[test]
@@ -291,7 +288,7 @@ mod output {
         for (option, failed) in [(&["--fail-fast"][..], 1), (&["--max-fail", "3"], 3)] {
             let ended = Bench::impostor("panics").run(&[&arguments[..], option].concat());
             ended.says(1, &["(incomplete: 500 runs were planned)"]);
-            assert_eq!(ended.stderr.matches("PANICKED 2A").count(), 1, "{option:?}: {}", ended.stderr);
+            assert_eq!(ended.stderr.matches("error: the code panicked").count(), 1, "{option:?}: {}", ended.stderr);
             assert!(ended.stderr.contains(&format!("0 passed, {failed} failed")), "{option:?}: {}", ended.stderr);
         }
     }

@@ -215,7 +215,7 @@ mod command {
     fn draws_a_run_that_never_ends() {
         let bench = Bench::impostor("never-yields");
         let many = ["view", "2A/many-elections", "--iteration", "1", "--stuck-after", "1s", "--out", "page.html"];
-        bench.run(&many).says(0, &["STUCK 2A/many-elections"]);
+        bench.run(&many).says(0, &["error: the code runs or blocks without end"]);
         let page = fs::read_to_string(bench.path("page.html")).expect("the page was written");
         assert!(page.contains("\"outcome\":\"stuck\"") && page.contains("\"servers\":7"), "{page}");
     }
@@ -250,6 +250,6 @@ mod command {
         bench.run(&["test", TEST, "-n", "1", "--traces", "none", "--html", "night.html"]).says(1, &[]);
         let report = fs::read_to_string(bench.path("night.html")).expect("the report was written");
         let command = report.lines().find_map(|line| line.strip_prefix("  view    ")).expect("it names the command");
-        bench.shell(&format!("{command} --out page.html")).says(0, &["FAILED 2A/initial-election"]);
+        bench.shell(&format!("{command} --out page.html")).says(0, &["error: there was not exactly one leader"]);
     }
 }

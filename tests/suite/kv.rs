@@ -90,8 +90,12 @@ fn is_broken_by(server: &'static [&'static str], Wrong { service, test, rule, ev
 fn fails(Wrong { service, test, rule, evidence }: Wrong) {
     let bench = Bench::impostor(service);
     // Where the course checks linearizability, the check is only a detail of that finding.
-    let ended = bench.run(&["test", test, "-n", "1", "--rules", "none", "--traces", "none", "--verbose"]);
-    ended.says(1, &["tests: 0/1 passed", &format!(" {rule} at "), evidence]);
+    let options = ["--rules", "none", "--traces", "none", "--verbose", "--message-format", "json"];
+    let ended = bench.run(&[&["test", test, "-n", "1"], &options[..]].concat());
+    ended.says(1, &["tests: 0/1 passed", evidence]);
+    let run = ended.json_of("run").remove(0);
+    let mut findings = run["also"].as_array().into_iter().flatten().chain([&run["failure"]]);
+    assert!(findings.any(|finding| finding["rule"] == rule), "{run}");
 }
 
 #[test]

@@ -42,7 +42,8 @@ fn panic_in_a_task_is_reported_with_its_location() {
 /// This impostor has no `inspect`, and `state` only says that it is not the leader.
 #[test]
 fn role_that_a_server_does_not_show_is_not_guessed() {
-    let ended = Bench::impostor("panics").run(&["test", "2A/initial-election", "-n", "1", "--message-format", "json"]);
+    let ended =
+        Bench::impostor("panics").run(&["test", "2A/initial-election", "-n", "1", "-v", "--message-format", "json"]);
     ended.says(1, &["; follower or candidate, before the first leader"]);
     assert_eq!(ended.json_of("cause")[0]["roles"], Value::from(["follower or candidate"]));
 }
@@ -196,7 +197,10 @@ fn is_nondeterministic(impostor: &'static str, what: &str, does: &str) {
     let ended = bench.run(&["test", "2A/initial-election", "-n", "2", "--message-format", "json"]);
     ended.says(
         1,
-        &["NONDETERMINISTIC 2A/initial-election", "2 runs: all 2 passed their test, but 1 of them had an error"],
+        &[
+            "error: the same seed gave two different runs",
+            "2 runs: all 2 passed their test, but 1 of them had an error",
+        ],
     );
     let runs = ended.json_of("run");
     let [run] = &runs.iter().filter(|run| run["iteration"] == 1).collect::<Vec<_>>()[..] else { panic!("{runs:?}") };
@@ -263,7 +267,7 @@ fn check_determinism_plays_every_run_twice() {
     ended.says(1, &["2 runs: all 2 passed their test, but had an error", "look for iteration over a HashMap"]);
     // The run would pass if it was played once, so the printed command plays it twice.
     let replayed = bench.run(&["replay", "2A/initial-election", "--iteration", "1", "--check-determinism"]);
-    replayed.says(1, &["NONDETERMINISTIC 2A/initial-election", "--check-determinism"]);
+    replayed.says(1, &["error: the same seed gave two different runs", "--check-determinism"]);
 }
 
 /// The two stuck runs of one test do not prevent the other tests from being played.
@@ -272,7 +276,7 @@ fn run_that_never_yields_is_abandoned_and_reported() {
     let bench = Bench::impostor("never-yields");
     let campaign = ["test", "2A", "-n", "2", "-j", "2", "--stuck-after", "1s", "--message-format", "json"];
     let ended = bench.run(&campaign);
-    ended.says(1, &["STUCK 2A/many-elections", "never yields", "a loop without `.await`", "4/6 passed, 2 unknown"]);
+    ended.says(1, &["error: the code runs or blocks without end", "a loop without `.await`", "4/6 passed, 2 unknown"]);
     let at_work = place("tests/fixtures/impostors", "never yields");
     for stuck in ended.json_of("run").iter().filter(|run| run["outcome"] == "stuck") {
         let failure = &stuck["failure"];
@@ -293,7 +297,7 @@ fn replay_that_never_yields_keeps_its_trace() {
     let bench = Bench::impostor("never-yields");
     let arguments = ["replay", "2A/many-elections", "--iteration", "1", "--stuck-after", "1s"];
     let ended = bench.run(&arguments);
-    ended.says(1, &["STUCK 2A/many-elections", "never yields"]);
+    ended.says(1, &["error: the code runs or blocks without end"]);
     ended.says(1, &["the code ran for more than 1 s of ", " time without waiting, so the run was aborted"]);
     assert!(ended.text().contains("TEST scenario begins\n"), "{}", ended.text());
 }

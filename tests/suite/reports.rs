@@ -167,7 +167,7 @@ mod junit {
                      seeds 0xac5077fa745c3938, 0xb8e873ca83264b8e; ";
         assert!(message.starts_with(start), "{message}");
         let replay = message.strip_prefix(start).expect("it starts so");
-        bench.shell(replay).says(1, &["VIOLATED 2A/initial-election"]);
+        bench.shell(replay).says(1, &["rule    state machine safety at "]);
         assert!(failure.text().is_some_and(|text| text.contains("S1.1 applied 1 at index 1")), "{failure:?}");
     }
 
@@ -220,25 +220,29 @@ Metrics are means per run; re-election is how long there was no serving leader.
 ### Failures
 
 ```text
-VIOLATED 2A/initial-election  iteration 1, seed 0xac5077fa745c3938
-  state machine safety at 000.010000, S0 S1
+error: servers applied different commands at one index
   seen    S0.1 applied 0 at index 1 at 000.000000
           S1.1 applied 1 at index 1 at 000.010000
-  error: apply at 000.010000, S1 S0
-    S1 applied 1 at index 1, where S0 had applied 0
   paper   Raft paper, Figure 3: All servers apply the same command at an index.
+  rule    state machine safety at 000.010000, S0 S1
+  key     S0.1 is server 0 before its first restart. Times are in seconds.
+  run     VIOLATED 2A/initial-election  iteration 1, seed 0xac5077fa745c3938
+  error: commands were applied wrongly or out of order at 000.010000, S1 S0
+    S1 applied 1 at index 1, where S0 had applied 0
   trace   out/initial-election/000001-0xac5077fa745c3938.log
   repeat  PROGRAM replay 2A/initial-election --seed 0xac5077fa745c3938
 ```
 
 ```text
-VIOLATED 2A/initial-election  iteration 2, seed 0xb8e873ca83264b8e
-  state machine safety at 000.010000, S0 S1
+error: servers applied different commands at one index
   seen    S0.1 applied 0 at index 1 at 000.000000
           S1.1 applied 1 at index 1 at 000.010000
-  error: apply at 000.010000, S1 S0
-    S1 applied 1 at index 1, where S0 had applied 0
   paper   Raft paper, Figure 3: All servers apply the same command at an index.
+  rule    state machine safety at 000.010000, S0 S1
+  key     S0.1 is server 0 before its first restart. Times are in seconds.
+  run     VIOLATED 2A/initial-election  iteration 2, seed 0xb8e873ca83264b8e
+  error: commands were applied wrongly or out of order at 000.010000, S1 S0
+    S1 applied 1 at index 1, where S0 had applied 0
   trace   out/initial-election/000002-0xb8e873ca83264b8e.log
   repeat  PROGRAM replay 2A/initial-election --seed 0xb8e873ca83264b8e
 ```
@@ -427,7 +431,7 @@ mod baseline {
         assert_eq!((list.lines().count(), list.lines().last().map(|line| line.starts_with("and "))), (21, Some(true)));
         assert!(page.contains(" failures new</h3>\n<pre>2A/initial-election iteration 1  violated: "), "{page}");
         let command = list.lines().nth(1).expect("it has a command").trim();
-        bench.shell(command).says(1, &["VIOLATED 2A/initial-election"]);
+        bench.shell(command).says(1, &["rule    grant rule at "]);
     }
 
     #[test]
@@ -465,10 +469,9 @@ mod github {
         ended.says(0, &[]);
         // The check `apply` is no consequence of a rule with this name, so it has its own annotation.
         assert_eq!(ended.text().lines().count(), 2, "{}", ended.text());
-        let start =
-            "::error title=2A/initial-election%3A 2 of 2 runs failed::VIOLATED 2A/initial-election  iteration 1";
+        let start = "::error title=2A/initial-election%3A 2 of 2 runs failed::error: ";
         assert!(ended.text().starts_with(start), "{}", ended.text());
-        assert!(ended.text().contains("| a%0A::error::b %25 ````"), "{}", ended.text());
+        assert!(ended.text().contains("| a%0A          ::error::b %25 ````"), "{}", ended.text());
     }
 
     #[test]

@@ -103,9 +103,9 @@ fn options_replace_those_of_the_last_campaign() {
 fn edition_and_determinism_check_are_kept() {
     let mut bench = Bench::impostor("asks-the-system");
     let campaign = ["test", "3A/initial-election", "--edition", "2024", "-n", "2", "--check-determinism"];
-    bench.run(&[&campaign[..], &["--out", "out"]].concat()).says(1, &["NONDETERMINISTIC"]);
+    bench.run(&[&campaign[..], &["--out", "out"]].concat()).says(1, &["two different runs"]);
     let again = bench.run(&["test", "--failed=out", "--out", "two"]);
-    again.says(1, &["3A/initial-election x 2 iterations", "NONDETERMINISTIC", "2 of 2 still fail"]);
+    again.says(1, &["3A/initial-election x 2 iterations", "two different runs", "2 of 2 still fail"]);
     bench.becomes("reference");
     bench.run(&["test", "--failed=out", "--out", "three"]).says(0, &["2 runs passed, 0 failed"]);
 }

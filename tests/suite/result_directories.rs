@@ -85,8 +85,8 @@ fn earlier_campaign_is_that_of_the_same_sources() {
     let test =
         |folder: &str, out: &str| shell(&bench, &format!("cd {folder}; $PROGRAM test initial-election -n 2 {out}"));
     test("one", "--out ../first").says(1, &[]);
-    assert!(!test("other", "--out ../second").stderr.contains("still there"));
-    test("one/deep", "").says(1, &["/first:\n  still there: "]);
+    assert!(!test("other", "--out ../second").stderr.contains("Still there"));
+    test("one/deep", "").says(1, &["Still there: "]);
 }
 
 #[test]

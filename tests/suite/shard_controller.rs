@@ -41,7 +41,7 @@ fn missing_controller_is_reported_with_instructions() {
 /// Asserts that the controller fails a check of the course when no rules are active.
 #[track_caller]
 fn fails(controller: &'static str, name: &str, check: &str, evidence: &str) {
-    let ended = test(&Bench::impostor(controller), &[name, "-n", "1", "--rules", "none"]);
+    let ended = test(&Bench::impostor(controller), &[name, "-n", "1", "--rules", "none", "-v"]);
     ended.says(1, &["FAILED", check, evidence]);
 }
 
@@ -57,6 +57,6 @@ fn course_checks_find_mistakes_without_rules() {
 
 #[test]
 fn duplicate_change_is_reported() {
-    let ended = test(&Bench::impostor("controller-repeats-changes"), &["controller-late-copies", "-n", "1"]);
+    let ended = test(&Bench::impostor("controller-repeats-changes"), &["controller-late-copies", "-n", "1", "-v"]);
     ended.says(1, &["VIOLATED", "configuration order", "is the result of"]);
 }

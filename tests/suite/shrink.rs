@@ -95,7 +95,7 @@ fn run_that_steps_cannot_repeat_keeps_its_scenario_with_fewer_faults() {
     bench.write("mine.toml", &format!("{test}parameters = {{ rounds = 30, log_size_max = 1 }}\n"));
     bench.run(&["shrink", "mine.toml", "--seed", "1", "--out", "small.toml"]).says(0, &["rounds = 1, without losses"]);
     let ended = bench.run(&["replay", "small.toml", "--iteration", "1"]);
-    ended.says(1, &["log size"]);
+    ended.says(1, &["the log grew too large"]);
     assert!(!ended.text().contains(" lost"), "{}", ended.text());
 }
 

@@ -50,16 +50,16 @@ fn failure_names_its_step_and_replay_command() {
     bench.write("my tests.toml", &file("own", "one \"a\"\nsleep 0 to 900 ms\nexpect \"b\" at index 1"));
     let ended = bench.run(&["test", "my tests.toml", "-n", "2", "--message-format", "json"]);
     let evidence = ["\"a\" was applied at index 1; expected \"b\"", "`expect \"b\" at index 1` (line 7 of"];
-    ended.says(1, &["FAILED my-tests/own", "value at ", evidence[0], evidence[1]]);
+    ended.says(1, &["Seen in my-tests/own", evidence[0], evidence[1]]);
     for run in ended.json_of("run") {
         let failure = &run["failure"];
         let again = bench.shell(failure["replay"].as_str().expect("there is a command"));
         let at = failure["at_us"]
             .as_u64()
             .map_or_else(String::new, |at| format!("{:03}.{:06}", at / 1_000_000, at % 1_000_000));
-        again.says(1, &["FAILED my-tests/own", evidence[0], evidence[1], &at]);
+        again.says(1, &["Seen in my-tests/own", evidence[0], evidence[1], &at]);
     }
-    bench.run(&["test", "--failed", "--traces", "none"]).says(1, &["2 runs failed", "FAILED my-tests/own"]);
+    bench.run(&["test", "--failed", "--traces", "none"]).says(1, &["2 runs failed", "Seen in my-tests/own"]);
 }
 
 #[test]
@@ -211,11 +211,11 @@ fn clients_use_the_key_value_service() {
     play(steps, &["-n", "20"]).says(0, &["20 runs passed"]);
     // `reaches` also applies to a client that has used other servers before.
     let ended = play("put \"k\" \"a\"\nclient C0 reaches S0\ncrash S0\nput \"k\" \"b\" within 3 s", &["-n", "1"]);
-    ended.says(1, &["completion", "C0's Put(\"k\")", "has not returned"]);
+    ended.says(1, &["did not end in time", "C0's Put(\"k\")", "has not returned"]);
     let ended = play("put \"k\" \"a\"\nget \"k\" expecting \"b\"", &["-n", "1"]);
     ended.says(1, &["C0 read \"a\" of key \"k\"; it must be \"b\""]);
     let ended = play("crash all\nput \"k\" \"a\" within 2 s", &["-n", "1"]);
-    ended.says(1, &["completion", "C0's Put(\"k\"), called at 000.000000, has not returned"]);
+    ended.says(1, &["did not end in time", "C0's Put(\"k\"), called at 000.000000, has not returned"]);
 }
 
 #[test]
@@ -224,7 +224,7 @@ fn failures_in_the_background_end_the_test() {
     ended.says(1, &["1 was applied at index 1; expected 2", "`expect 2 at index 1` (line 7 of"]);
     assert!(ended.json_of("run")[0]["virtual_time_us"].as_u64().expect("it has one") < 3_000_000);
     let ended = play("background { sleep 30 s }\nwait for background within 2 s", &["-n", "1"]);
-    ended.says(1, &["completion", "have not ended 2s later"]);
+    ended.says(1, &["did not end in time", "have not ended 2s later"]);
 }
 
 #[test]
@@ -282,7 +282,7 @@ fn steps_can_use_the_shard_controller_and_check_indices() {
         "join 1, 2\nclient C1 reaches all\nleave 1 by C1\nmove shard 3 to 2\ncrash leader\nquery\nquery 1 by C1";
     play(steps, &["-n", "20"]).says(0, &["20 runs passed"]);
     play("one 7\none 8 at index 2", &["-n", "20"]).says(0, &["20 runs passed"]);
-    play("one 7\none 8 at index 3", &["-n", "1"]).says(1, &["FAILED mine/own", "expected 3"]);
+    play("one 7\none 8 at index 3", &["-n", "1"]).says(1, &["got the wrong index", "expected 3"]);
 }
 
 /// Plays steps with three servers and a latency of 50 µs. Returns the trace.
@@ -353,7 +353,7 @@ fn operations_of_a_busy_client_keep_their_order() {
 #[test]
 fn operation_that_times_out_while_it_waits_does_not_block_others() {
     let steps = "background { get \"k\" }\nsleep 1 ms\nbackground { get \"k\" within 5 ms }\nsleep 1 ms\nget \"k\"";
-    play(steps, &["-n", "1"]).says(1, &["completion at 000.006000"]);
+    play(steps, &["-n", "1", "-v"]).says(1, &["completion at 000.006000"]);
 }
 
 #[test]

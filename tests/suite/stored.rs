@@ -44,7 +44,7 @@ fn campaigns_of_recorded_releases_keep_their_runs_and_findings() {
         }
 
         let (rule, sentence) = ("durable before visible", "a crash would lose the rest");
-        bench.shell("$PROGRAM merge failing --out merged").says(1, &[rule, "raft/persist.go:"]);
+        bench.shell("$PROGRAM merge failing --out merged -v").says(1, &[rule, "raft/persist.go:"]);
         bench.shell("$PROGRAM report failing --junit r.xml --markdown r.md --html r.html").says(0, &[]);
         bench.shell("$PROGRAM view failing/persist1/*.log --out view.html").says(0, &[]);
         bench.shell("$PROGRAM show failing/persist1/*.log >shown").says(0, &[]);
@@ -70,7 +70,7 @@ fn baselines_of_recorded_releases_compare() {
 fn reports_and_diagrams_keep_the_findings() {
     for (format, rule, sentence, best) in FORMATS {
         let bench = stored(format);
-        bench.shell("$PROGRAM merge failing --out merged").says(1, &[rule, "before the first leader"]);
+        bench.shell("$PROGRAM merge failing --out merged -v").says(1, &[rule, "before the first leader"]);
         bench.shell("$PROGRAM report failing --junit r.xml --html r.html").says(0, &[]);
         bench.shell("$PROGRAM report merged --markdown r.md").says(0, &[]);
         bench.run(&["view", TRACE, "--out", "view.html"]).says(0, &[]);

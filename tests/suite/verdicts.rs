@@ -22,7 +22,7 @@ fn rules(findings: &Value) -> Vec<&str> {
 
 #[test]
 fn broken_rules_are_listed_by_severity() {
-    let (ended, run) = play("beats-beside-another", &[]);
+    let (ended, run) = play("beats-beside-another", &["-v"]);
     ended.says(1, &["election safety", "heartbeat rate"]);
     assert_eq!(run["failure"]["rule"], "election safety", "{run}");
     assert!(rules(&run["also"]).contains(&"heartbeat rate"), "{run}");
@@ -50,10 +50,10 @@ fn replay_of_a_stopped_run_says_how_it_would_end() {
 
 #[test]
 fn warnings_only_fail_runs_in_strict_mode() {
-    let (ended, run) = play("repeats-snapshot", &[]);
+    let (ended, run) = play("repeats-snapshot", &["-v"]);
     ended.says(0, &["WARNING", "snapshot traffic", "course tests: 1/1 passed"]);
     assert_eq!((&run["outcome"], &run["checks_met"]), (&"passed".into(), &true.into()), "{run}");
-    let (ended, run) = play("repeats-snapshot", &["--strict"]);
+    let (ended, run) = play("repeats-snapshot", &["--strict", "-v"]);
     ended.says(1, &["VIOLATED", "snapshot traffic"]);
     assert_eq!(run["outcome"], "violated", "{run}");
 }
@@ -63,7 +63,7 @@ fn rules_can_be_selected_by_name() {
     let (ended, run) = play("repeats-snapshot", &["--rules", "course", "--strict"]);
     ended.says(0, &["course tests: 1/1 passed"]);
     assert_eq!(run["outcome"], "passed", "{run}");
-    play("beats-too-often", &["--rules", "heartbeat rate"]).0.says(1, &["heartbeat rate"]);
+    play("beats-too-often", &["--rules", "heartbeat rate"]).0.says(1, &["too many heartbeats"]);
     play("beats-too-often", &["--rules", "all,-heartbeat-rate,-idle-traffic"]).0.says(0, &[]);
     let ended = Bench::impostor("beats-too-often").run(&["test", TEST, "--rules", "heartbeat-rat"]);
     ended.says(2, &["there is `heartbeat-rate`"]);
@@ -79,13 +79,13 @@ fn broken_rule_leaves_the_course_verdict_complete() {
 
 #[test]
 fn rule_that_is_off_is_named_and_does_not_return_as_another() {
-    let (ended, _) = play("beats-too-often", &["--rules", "all,-heartbeat-rate"]);
+    let (ended, _) = play("beats-too-often", &["--rules", "all,-heartbeat-rate", "-v"]);
     ended.says(0, &["turned off 1 rule: heartbeat rate", "broken, but its rule is off"]);
 }
 
 #[test]
 fn rule_is_a_warning_before_its_part() {
-    play("erases-itself", &[]).0.says(0, &["WARNING", "durable before visible", "this is an error from part C on"]);
+    play("erases-itself", &["-v"]).0.says(0, &["WARNING", "durable before visible", "this is an error from part C on"]);
 }
 
 #[test]

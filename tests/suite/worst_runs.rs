@@ -13,11 +13,11 @@ fn commands(screen: &str) -> Vec<(u64, String)> {
 #[test]
 fn commands_show_the_worst_moments() {
     let bench = Bench::new();
-    let campaign = "$PROGRAM test initial-election 2C/figure8 -n 8 --seed 7";
+    let campaign = "$PROGRAM test initial-election 2C/figure8 -n 8 --seed 7 -v";
     let screen = bench.shell(&format!("{campaign} -j 1 --out runs")).stderr;
     let named = commands(&screen);
     assert_eq!(named, commands(&bench.shell(&format!("{campaign} -j 4")).stderr));
-    assert_eq!(named, commands(&bench.run(&["merge", "runs"]).stderr));
+    assert_eq!(named, commands(&bench.run(&["merge", "runs", "-v"]).stderr));
     let [(heartbeats, of_heartbeats), (millis, of_election)] = &named[..] else { panic!("{screen}") };
     assert!(screen.contains(&format!("at worst {heartbeats}, ")) && screen.contains(&format!("at worst {millis} ms")));
 

@@ -337,6 +337,11 @@ impl Duty {
         Duty::ALL.iter().copied().find(|duty| duty.name() == name)
     }
 
+    /// Returns the rules that a server breaks by missing this duty.
+    pub(crate) fn rules(self) -> &'static [&'static str] {
+        self.row().rules
+    }
+
     pub(crate) fn known_bug(self) -> Option<&'static str> {
         self.row().mistake
     }

@@ -21,4 +21,8 @@ pub(crate) struct MergeArgs {
     /// Show only the last line.
     #[arg(short, long)]
     pub(crate) quiet: bool,
+
+    /// Show all details of each problem.
+    #[arg(short, long, conflicts_with = "quiet")]
+    pub(crate) verbose: bool,
 }

@@ -33,10 +33,11 @@ pub(crate) fn run(args: &MergeArgs) -> Result<Exit, CommandError> {
     if args.message_format == MessageFormat::Json {
         JsonLinesWriter::new(std::io::stdout(), replay.clone()).write_summary(&summary, &verdict);
     }
-    let verbosity = Verbosity { is_quiet: args.quiet, ..Verbosity::default() };
+    let verbosity = Verbosity { is_quiet: args.quiet, is_verbose: args.verbose, shows_progress: false };
     let rules = merged.manifest.rule_set().unwrap_or(RuleSet::ALL);
     let results = SummaryResults { verdict: &verdict, rules, replay: &replay, time: None, traces: None, verbosity };
-    let page = ProblemPage::new(&Listing::default());
+    // The slices can come from other machines, so `raftlab show` would not find their traces by name.
+    let page = ProblemPage::new(&Listing::default()).with_trace_paths();
     TerminalReporter::new(verbosity).report(ReportEvent::Finished(&Summary::of(results, page)));
     Ok(say_what_is_wrong(&merged, verdict.status))
 }

@@ -62,8 +62,8 @@ pub(super) fn advice(grade: &Grade, replay: &ReplayCommand) -> Vec<BugAdvice> {
         let problem = &problems[place];
         let lead = problem.lead();
         let is_secret = grade.marks[summary.index_of(&lead.result)].grading.seeds == SeedSource::Secret;
-        let description = FindingDescription { is_secret, ..describe(&problems, place, &summary) };
-        let text = plain(&description.text(DetailLevel::Short, replay));
+        let description = FindingDescription { priority: None, is_secret, ..describe(&problems, place, &summary) };
+        let text = plain(&description.text(DetailLevel::Full, replay));
         all.push(BugAdvice {
             title: names::title_of_problem(problem),
             demand: names::demand(&lead.finding.rule),

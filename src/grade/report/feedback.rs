@@ -93,9 +93,10 @@ impl<'a> FeedbackWriter<'a> {
     fn block(&mut self, result: &RunResult, mark: &TestScore) -> String {
         let Some(finding) = result.run.outcome.finding() else { return String::new() };
         self.described.extend(key(result).map(|key| (key, result.test.path())));
-        let description = FindingDescription::of(result, finding, self.summary.diagnosis_of(result));
+        let mut description = FindingDescription::of(result, finding, self.summary.diagnosis_of(result));
+        description.mistakes = self.mistakes.new_ones(result, self.summary);
         let mut told = clipped(&plain(&description.body(DetailLevel::Full)), BLOCK_MAX);
-        told.push_str(&usual_bugs(&self.mistakes.new_ones(result, self.summary), &result.wording));
+        told.push_str(&usual_bugs(&description.mistakes, &result.wording));
         self.framed(result, mark, &told)
     }
 

@@ -122,7 +122,7 @@ fn trace_lines(traces: &TraceDir, summary: &CampaignResults) -> Vec<String> {
             // Without a directory, `grep` searches the newest campaign in raftlab-runs.
             let is_found = folder.parent().is_some_and(|parent| parent.as_os_str() == "raftlab-runs");
             let named = if is_found { String::new() } else { format!(" {}", quoted(&folder.display().to_string())) };
-            lines.push(format!("they are compressed, so search them with `{} grep PATTERN{named}`", program()));
+            lines.push(format!("they are compressed; use `{} grep PATTERN{named}`", program()));
         }
     }
     lines.extend(missing_traces(traces));

@@ -110,11 +110,11 @@ impl<'a> Summary<'a> {
         let is_short = self.verdict().problems.is_empty();
         let details = if self.has_table() { self.results.details() } else { Vec::new() };
         let ending = [self.problem_count(), self.commands(), Vec::from_iter(self.last_line())].concat();
-        let answers =
-            joined(&[self.background(), self.fitted(self.verdicts()), ending], if is_short { "\n" } else { "\n\n" });
+        let gap = if is_short { "\n" } else { "\n\n" };
+        let answers = joined(&[self.background(), self.fitted(self.verdicts()), ending], gap);
         let rest = joined(
             &[self.fitted(details), self.parts(), self.comparison(), self.reports(early), vec![answers]],
-            "\n\n",
+            if self.has_table() { gap } else { "\n\n" },
         );
         if !self.has_table() {
             return format!("\n{rest}");
@@ -205,7 +205,7 @@ impl<'a> Summary<'a> {
     /// Returns the report of one problem, one row for each other problem, and what `go vet` has found.
     fn reports(&self, early: Option<&EarlyProblem>) -> Vec<String> {
         let (verdict, replay) = (self.verdict(), self.results.replay);
-        let vet = vet_text(verdict.summary.diagnoses.vet());
+        let vet = vet_text(&self.page.seen_from_here(verdict.summary.diagnoses.vet()));
         if self.results.verbosity.is_verbose {
             return vec![self.page.all_problems(verdict, &self.explanations, replay), vet];
         }
@@ -223,6 +223,8 @@ impl<'a> Summary<'a> {
         let list = ProblemList { page: &self.page, verdict, repeat };
         let others = match self.gate() {
             Some(gate) => gate.problems(list, usize::from(reported.is_some())),
+            // The last rows say where the only problem is.
+            None if verdict.problems.len() == 1 && self.described_problem().is_some() => String::new(),
             None => list.titled(&Vec::from_iter((0..verdict.problems.len()).filter(|place| Some(*place) != reported))),
         };
         rows.extend([others, vet].into_iter().filter(|text| !text.is_empty()));

@@ -77,7 +77,8 @@ fn failure_has_evidence_likely_mistakes_and_replay_command() {
     assert_eq!(output, GOLDEN.replace("SEED", seed));
     let output = test(&results, "2A/re-election")["output"].as_str().expect("it is a text");
     assert!(
-        output.contains("\n  election safety at 014.203611, S0 S1\n  seen    S0.1 and S1.1 both lead in term 7\n"),
+        output.contains("\nerror: S0.1 and S1.1 both lead in term 7\n")
+            && output.contains("election safety at 014.203611"),
         "{output}"
     );
     assert_eq!(output.matches("VIOLATED").count(), 1, "{output}");
