@@ -51,7 +51,8 @@ pub(crate) fn remarks_text(comparison: &CampaignComparison) -> Vec<String> {
         remarks.push("--verbose has more notes".to_owned());
     }
     let notes = remarks.iter().map(|remark| format!("{} {remark}", "note:".yellow().bold()));
-    notes.chain([compared_runs(comparison)]).collect()
+    let meaning = if comparison.is_paired() { " (a pair is one seed, run with both versions)" } else { "" };
+    notes.chain([compared_runs(comparison) + meaning]).collect()
 }
 
 fn indented(text: &str) -> String {

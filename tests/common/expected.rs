@@ -72,11 +72,10 @@ pub(crate) fn stands_at(failure: &Value, what: &str) {
     assert!(failure["evidence"].to_string().contains(&place), "{place} {failure}");
 }
 
-/// Returns the rows of the first description that say what raftlab has seen.
+/// Returns the rows of the first description that say what raftlab has seen. Only `--verbose` names the check that noticed it.
 fn evidence(stderr: &str) -> Vec<&str> {
     let mut lines = stderr.lines().skip_while(|line| !line.starts_with("  seen "));
     let first = lines.next().unwrap_or_else(|| panic!("there is no evidence in:\n{stderr}"));
-    std::iter::once(first)
-        .chain(lines.take_while(|line| line.starts_with("    ") && !line.contains("noticed by")))
-        .collect()
+    let rest = lines.take_while(|line| line.starts_with("    ")).filter(|line| !line.contains("noticed by"));
+    std::iter::once(first).chain(rest).collect()
 }

@@ -90,5 +90,5 @@ fn storms_end_early_and_never_pass() {
     ended.says(1, &["raftlab ended the run early"]);
     assert!(!ended.text().contains("if the run goes on"), "{}", ended.text());
     let stopped = solution.run(&[&replay[..], &["--stop-at-error"]].concat());
-    stopped.says(1, &["if the run goes on, the test still has no verdict", "limit messages"]);
+    stopped.says(1, &["if the run goes on, the test still has no verdict", "another 101 times"]);
 }

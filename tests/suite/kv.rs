@@ -90,12 +90,15 @@ fn is_broken_by(server: &'static [&'static str], Wrong { service, test, rule, ev
 fn fails(Wrong { service, test, rule, evidence }: Wrong) {
     let bench = Bench::impostor(service);
     // Where the course checks linearizability, the check is only a detail of that finding.
-    let options = ["--rules", "none", "--traces", "none", "--verbose", "--message-format", "json"];
+    let options = ["--rules", "none", "--traces", "none", "--message-format", "json"];
     let ended = bench.run(&[&["test", test, "-n", "1"], &options[..]].concat());
-    ended.says(1, &["tests: 0/1 passed", evidence]);
+    ended.says(1, &["tests: 0/1 passed"]);
     let run = ended.json_of("run").remove(0);
     let mut findings = run["also"].as_array().into_iter().flatten().chain([&run["failure"]]);
-    assert!(findings.any(|finding| finding["rule"] == rule), "{run}");
+    assert!(
+        findings.any(|finding| finding["rule"] == rule && finding["evidence"].to_string().contains(evidence)),
+        "{run}"
+    );
 }
 
 #[test]

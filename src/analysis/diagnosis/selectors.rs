@@ -109,7 +109,7 @@ impl StepLocator<'_> {
         let has_returned =
             |callee: &&SourceLocation| !running.iter().any(|line| self.are_in_one_function(line, callee));
         let callee = self.callees(step, place).into_iter().find(has_returned)?;
-        self.at_place(callee, Some(step.end), &format!("this function returned a value to {place}"))
+        self.at_place(callee, Some(step.end), &format!("{place} called this function"))
     }
 
     /// Returns a step, and the later ones of its server.

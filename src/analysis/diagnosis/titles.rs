@@ -14,7 +14,7 @@ const RULES: &[(&str, &str, &str)] = &[
     ("re-election", "no leader for five seconds", "the servers elected no leader for five seconds"),
     ("stable leader", "a leader that is replaced without a fault", "the servers replaced a working leader"),
     ("catch-up", "a server that does not catch up", "a connected server stayed behind the others"),
-    ("first heartbeat", "a late first heartbeat", "a new leader sent its first heartbeat late"),
+    ("first heartbeat", "a new leader that sends its first heartbeat late", "a new leader sent its first heartbeat late"),
     ("leader silence", "a leader that stops sending to a server", "a leader sent a server nothing for too long"),
     ("log compaction", "a log that stays long after snapshots", "a server kept a long log after its snapshots"),
     ("open call", "a handler that keeps waiting after its term has ended", "a handler kept waiting after its term"),

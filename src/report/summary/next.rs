@@ -28,7 +28,7 @@ pub(crate) enum NextGate {
 impl NextGate {
     pub(crate) fn line(&self) -> String {
         match self {
-            NextGate::Accept(command) => format!("To accept this version instead: {command}"),
+            NextGate::Accept(command) => format!("If you want this change, make it the base of later gates: {command}"),
             NextGate::Continue(command) => format!("To continue: {command}"),
         }
     }

@@ -476,7 +476,7 @@ facts! {
     BackgroundNotEnded { time: Duration }
         => "the test steps in the background have not ended {time:?} later";
     InStep { line: usize, step: String }
-        => "the test had reached its step `{step}` (line {line} of the test's file)";
+        => "the test had reached its step `{step}` (line {line} of the test's script)";
     WrongIndex { index: Index, expected_index: Index }
         => "the command is at index {index}, expected {expected_index}";
     CommandRejected { leader: ServerId }
