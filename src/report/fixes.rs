@@ -106,7 +106,7 @@ pub(super) fn answer_lines(verdict: &Verdict<'_>, names_all: bool) -> Vec<String
             if change == ProblemChange::StillThere && !changed.is_edited && !is_first && !names_all {
                 continue;
             }
-            let is_old_news = wanted == FixAnswer::NotConfirmed && changed.has_passed_before;
+            let is_old_news = wanted == FixAnswer::NotConfirmed && changed.is_announced;
             if !names_all && (is_old_news || named == NAMED) {
                 others += 1;
                 continue;
@@ -139,14 +139,14 @@ mod tests {
     use crate::runner::{CampaignResults, Finding};
     use crate::sim::base::Seed;
 
-    /// Each problem is the name of a rule, its change, and whether an earlier check has said that its run passes.
+    /// Each problem is the name of a rule, its change, and whether an earlier check has announced it.
     fn answers(problems: &[(&str, ProblemChange, bool)], names_all: bool) -> Vec<String> {
         let summary = DiagnosedResults::from(CampaignResults::new(Seed(1), std::iter::empty()));
         let mut verdict = Verdict::of_runs(&summary);
-        for &(rule, change, has_passed_before) in problems {
+        for &(rule, change, is_announced) in problems {
             let name = ProblemName::new(Finding::new(rule, vec![]), Diagnosis::UNKNOWN);
             let (change, test) = (Some(change), String::new());
-            verdict.changes.earlier.push(ChangedProblem { name, change, is_edited: false, has_passed_before, test });
+            verdict.changes.earlier.push(ChangedProblem { name, change, is_edited: false, is_announced, test });
         }
         answer_lines(&verdict, names_all).iter().map(strip_ansi_escapes::strip_str).collect()
     }

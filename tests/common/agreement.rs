@@ -33,7 +33,7 @@ impl Reports {
             _ => ("failed", "failed"),
         };
         let fails = ended.code != Some(0);
-        let error = regex::Regex::new(r"(?m)^(error:|not written yet:|worse than) ");
+        let error = regex::Regex::new(r"(?m)^(error:|not written yet:|worse than|FAILED) ");
         let shows_error = error.expect("it is a pattern").is_match(&ended.stderr);
         let mut agreements = vec![
             ("the screen", shows_error == fails),

@@ -92,9 +92,9 @@ pub(crate) struct HistoryEntry {
     /// All edits since it was last seen. None if they are unknown, and once it is closed.
     #[serde(default)]
     pub(super) edits: Option<Vec<EditHashes>>,
-    /// Whether its reported run has lacked it at any time since it was last seen. The evidence for a fix can be discarded.
+    /// Whether a command has said that its run passes or ends too early, since it was last seen. Later ones only count it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(super) has_passed_once: bool,
+    pub(super) is_announced: bool,
 }
 
 impl HistoryEntry {
@@ -116,7 +116,7 @@ impl HistoryEntry {
             postponed: None,
             possible_moves: Vec::new(),
             edits: None,
-            has_passed_once: false,
+            is_announced: false,
             name,
         }
     }
@@ -181,7 +181,7 @@ impl HistoryEntry {
     pub(crate) fn note_seen(&mut self, code: &CodeVersion, test: &str) {
         self.state = ProblemState::Open;
         self.postponed = None;
-        self.has_passed_once = false;
+        self.is_announced = false;
         self.begin_evidence(code);
         // A baseline must not allow what only an earlier program has had.
         if !self.programs.is_empty() && !self.is_in(code) {

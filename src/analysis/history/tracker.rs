@@ -82,8 +82,8 @@ pub(crate) struct ChangedProblem {
     pub(crate) change: Option<ProblemChange>,
     /// Whether the student has edited its functions before this campaign.
     pub(crate) is_edited: bool,
-    /// Whether its reported run has lacked it in an earlier campaign already, so that a fix is no news.
-    pub(crate) has_passed_before: bool,
+    /// Whether an earlier command has already said that its fix is not confirmed yet.
+    pub(crate) is_announced: bool,
     /// The path of the test with its reported run.
     pub(crate) test: String,
 }
@@ -92,7 +92,7 @@ impl ChangedProblem {
     /// Describes a problem that the problem history did not have.
     pub(crate) fn of(problem: &Problem<'_>, change: Option<ProblemChange>) -> ChangedProblem {
         let test = problem.lead().result.test.path();
-        ChangedProblem { name: ProblemName::of(problem), change, is_edited: false, has_passed_before: false, test }
+        ChangedProblem { name: ProblemName::of(problem), change, is_edited: false, is_announced: false, test }
     }
 }
 
@@ -356,7 +356,7 @@ impl ProblemTracker {
     pub(crate) fn settle(&mut self, place: usize, has_spent_budget: bool) -> ChangedProblem {
         let changed = self.changed(place);
         let entry = &mut self.record.problems[place];
-        entry.has_passed_once |= entry.has_passed_again();
+        entry.is_announced |= entry.has_passed_again() || changed.change == Some(ProblemChange::NotReached);
         match changed.change {
             Some(ProblemChange::Fixed { .. }) => {
                 entry.state = if changed.is_edited { ProblemState::FixedInPlace } else { ProblemState::FixedElsewhere };
@@ -384,7 +384,7 @@ impl ProblemTracker {
             name: entry.name.clone(),
             change: self.change(place),
             is_edited: before.is_edited(&self.code),
-            has_passed_before: before.has_passed_once || before.has_passed_again(),
+            is_announced: before.is_announced || before.has_passed_again(),
             test: entry.reported().test.clone(),
         }
     }

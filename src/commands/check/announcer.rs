@@ -30,7 +30,7 @@ impl<'a> FixAnnouncer<'a> {
                 if changed.is_edited {
                     self.undiagnosed.push(place);
                 }
-            } else if !changed.has_passed_before {
+            } else if !changed.is_announced {
                 self.plan.reporter.report(ReportEvent::FirstAnswer(&changed, rerun, &result.wording.terms));
             }
         }
