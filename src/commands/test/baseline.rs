@@ -94,7 +94,7 @@ impl BaselineRuns {
                 .notice(Notice::BaselineHasKnownProblems(played.program.known_problems.iter().cloned().collect()));
         }
         if played.failed() > 0 {
-            plan.reporter.notice(Notice::BaselineHasFailures(played.failed() as u64));
+            plan.reporter.notice(Notice::BaselineHasFailures(played.failed()));
         }
         Ok(())
     }
