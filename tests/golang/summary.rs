@@ -25,6 +25,7 @@ fn with_four_bugs() -> Solution {
 fn all_commands_count_the_same_problems_and_list_each_once() {
     let solution = with_four_bugs();
     let tests = "3A/initial-election 3B/concurrent-starts 3C/persist1 -n 2";
+    let reports = regex::Regex::new(r"(?m)^error: .*\n  --> \S+\.go:\d+, in ").unwrap();
     for command in ["test", "check --no-fail-fast"] {
         let ended = solution.line(&format!("{command} {tests} --message-format json"));
         ended.says(1, &[" 4  error    too many heartbeats, in beat (src/raft/replication.go:"]);
@@ -33,7 +34,6 @@ fn all_commands_count_the_same_problems_and_list_each_once() {
             r"Found 4 problems\. Start with the report above, at \S+\.go:\d+",
             "After your fix, run: raftlab check 3A/",
         );
-        let reports = regex::Regex::new(r"(?m)^error: .*\n  --> \S+\.go:\d+, in ").unwrap();
         assert_eq!(reports.find_iter(&ended.stderr).count(), 1, "{}", ended.stderr);
         assert!(!ended.stderr.contains("match truth"), "only --verbose names rules:\n{}", ended.stderr);
         assert_eq!(ended.json_of("summary")[0]["problems"].as_array().unwrap().len(), 4);
