@@ -61,15 +61,14 @@ fn new_crate_says_what_to_write_first() {
     tests.says(0, &[]);
     assert!(tests.text().contains("2 passed; 0 failed; 15 ignored"), "{}", tests.text());
     let ended = student.raftlab("test 2A");
-    ended
-        .says(1, &["not written yet at 000.000000, S", "2A: draw a random duration", "300 runs: 0 passed, 300 failed"]);
+    ended.says(1, &["\nnot written yet: ", "2A: draw a random duration", "300 runs: 0 passed, 300 failed"]);
     let place = ended.stderr.lines().find_map(|line| line.trim().strip_prefix("--> src/raft/state.rs:"));
     let line: usize = place.and_then(|place| place.split(',').next()?.parse().ok()).expect("the place is named");
     let source = fs::read_to_string(student.path("src/raft/state.rs")).expect("it is there");
     assert_eq!(source.lines().nth(line - 1).map(str::trim), Some("todo!("));
     let (reports, summary) = ended.stderr.split_once("Found 1 problem.").expect("the summary counts it");
     let mentions = [reports, summary].map(|text| text.matches("not written yet").count());
-    assert_eq!(mentions, [1, 1], "it has one report, and the summary names it:\n{}", ended.stderr);
+    assert_eq!(mentions, [1, 0], "it has one report:\n{}", ended.stderr);
     for readme in [student.path("README.md"), Path::new(ROOT).join("docs/reference/rust.md")] {
         shows_what_is_printed(&fs::read_to_string(readme).expect("it is there"), &ended.stderr);
     }
@@ -94,10 +93,10 @@ fn locks_what_raftlab_locks(student: &Crate) {
 /// Asserts that the failure in a README matches what raftlab prints. `…` stands for the omitted end of a line.
 #[track_caller]
 fn shows_what_is_printed(readme: &str, printed: &str) {
-    let sample = readme.lines().skip_while(|line| !line.starts_with("    PANICKED 2A/initial-election"));
+    let sample = readme.lines().skip_while(|line| !line.starts_with("    not written yet: "));
     let sample: Vec<&str> = sample.map_while(|line| line.strip_prefix("    ")).collect();
-    assert_eq!(sample.len(), 8, "it shows a failure: {sample:?}");
-    let first = printed.lines().position(|line| line == sample[0]).expect("the run and its seed are printed");
+    assert_eq!(sample.len(), 5, "it shows a failure: {sample:?}");
+    let first = printed.lines().position(|line| line.starts_with("not written yet: ")).expect("it is printed");
     for (shown, line) in sample.iter().zip(printed.lines().skip(first)) {
         let is_so = shown.strip_suffix('…').map_or(line == *shown, |begin| line.starts_with(begin));
         assert!(is_so, "the README has {shown:?}, and this is printed: {line:?}");
@@ -122,13 +121,13 @@ fn each_part_passes_once_it_is_written() {
                 _ => "raft",
             };
             let ended = student.raftlab(&format!("test {next} -n 1 --traces none"));
-            ended.says(1, &["not written yet", &format!("seen    {next}: "), &format!("--> src/{folder}/")]);
+            ended.says(1, &["not written yet", &format!(" {next}: "), &format!("--> src/{folder}/")]);
         }
     }
     student.is_tidy();
     let ended = student.raftlab("test 2A 2B 2C 2D 2X kv-snapshot-rpc -n 1 --verdict-only --traces none");
     ended.says(0, &["0 failed"]);
-    assert!(!ended.stderr.contains("could not check anything"), "all rules watch:\n{}", ended.stderr);
+    assert!(!ended.stderr.contains("could not check"), "all rules watch:\n{}", ended.stderr);
     every_command_works(&student);
 }
 

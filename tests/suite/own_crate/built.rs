@@ -123,7 +123,7 @@ fn only_a_solution_that_has_passed_gives_exit_code_0() {
     edit(&own, FAST_HEARTBEATS);
     fs::write(own.path("src/main.rs"), "mod raft; fn main() { let _ = raftlab::cli::main(\"x\", raft::make); }")
         .unwrap();
-    own.types(test).says(1, &["heartbeat rate", " raftlab replay 2A/initial-election"]);
+    own.types(test).says(1, &["too many heartbeats", " raftlab replay 2A/initial-election"]);
     fs::write(own.path("src/main.rs"), "fn main() {}").unwrap();
     own.types(test).says(2, &["lacks raftlab's commands"]);
 }
@@ -177,7 +177,8 @@ fn check_ends_a_storm_and_ctrl_c_keeps_its_findings() {
     let signal = "if self.ctx.now().as_micros() > 1_200_000 { std::eprintln!(\"STORMING\"); } st.heartbeat_deadline =";
     edit(&own, [RAFT, "st.heartbeat_deadline =", signal]);
     for _ in 0..2 {
-        let running = Running::start(&own, "test persist1 -n 1 --out runs --resume --save-baseline base.json");
+        let running =
+            Running::start(&own, "test persist1 -n 1 --out runs --resume --verbose --save-baseline base.json");
         running.wait_for("STORMING");
         running.interrupt().says(130, &[rule, "Unfinished after", "base.json is not written"]);
         assert_eq!(fs::read(own.path("runs/results.jsonl")).unwrap(), b"");
@@ -197,7 +198,7 @@ fn watch_follows_the_saves() {
     undo(&own, DOES_NOT_COMPILE);
     watch.wait_for("raftlab replay 2A/initial-election");
     undo(&own, FAST_HEARTBEATS);
-    watch.wait_for("FIXED too many heartbeats");
+    watch.wait_for("Fixed: too many heartbeats");
     fs::remove_file(own.path("Cargo.toml")).unwrap();
     watch.wait_for("no longer has a solution");
     watch.interrupt().says(130, &[]);
@@ -239,12 +240,12 @@ fn workflow_only_fails_after_a_regression_and_compiles_raftlab_once() {
     push().says(0, &["running the same seeds", "of which 2 are identical"]);
 
     edit(&own, FAST_HEARTBEATS);
-    push().says(1, &["does not show `heartbeat rate` in ", "worse than"]);
+    push().says(1, &["does not show “too many heartbeats” in ", "worse than"]);
     // The old code has neither replaced the new program, nor made cargo take it for that.
     let program = own.target.join("release/pushed");
     for command in [program.to_str().unwrap(), "raftlab"] {
         let ended = own.types(&format!("{command} test initial-election -n 1"));
-        ended.says(1, &["heartbeat rate"]);
+        ended.says(1, &["too many heartbeats"]);
         assert!(!ended.stderr.contains("first build"), "{}", ended.stderr);
     }
 

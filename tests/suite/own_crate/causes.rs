@@ -24,7 +24,7 @@ fn wall_clock_silence_and_lost_logs_are_named() {
 
     edit(&own, PANICS_AT_ONCE);
     edit(&own, USES_TRACING);
-    let ended = own.raftlab("test initial-election -n 1 --verdict-only");
+    let ended = own.raftlab("test initial-election -n 1 --verdict-only --verbose");
     ended.says(1, &["without messages between servers", "cargo add tracing --features log"]);
     assert!(!ended.stderr.contains("Rpc::describe") && !ended.stderr.contains("Raft::inspect"), "{}", ended.stderr);
 }

@@ -49,7 +49,7 @@ fn gate_looks_past_differences_that_are_not_code() {
     write(&own, "tests/parts.rs", "#[test] fn other() {}");
     write(&own, "src/unused.rs", "fn unused() {}");
     own.types("sed -i 's/$/\\r/' src/*.rs Cargo.toml").says(0, &[]);
-    own.raftlab(GATE).says(1, &[&correct, "heartbeat rate"]);
+    own.raftlab(GATE).says(1, &[&correct, "too many heartbeats"]);
     // The build has pruned the lock file.
     own.types("git diff --quiet Cargo.lock").says(1, &[]);
 }
@@ -90,7 +90,7 @@ fn gate_sees_changes_of_libraries_data_and_features() {
         ["Cargo.toml", "= []\nfast", "= ['fast']\nfast"],
     ] {
         edit(&own, regression);
-        own.raftlab(GATE).says(1, &[&correct, "heartbeat rate"]);
+        own.raftlab(GATE).says(1, &[&correct, "too many heartbeats"]);
         own.types("git checkout -q .").says(0, &[]);
     }
 }
