@@ -22,7 +22,7 @@ pub(super) struct LazyGoBuilder {
     parts: BTreeMap<LabKind, LabBuild>,
     /// The notes that the user has seen. Most are about the Raft, which every part contains.
     notes: Mutex<BTreeSet<String>>,
-    /// Whether this is the base of a gate. Its copy is in raftlab's cache, and nobody can fix it, so it is built silently.
+    /// Whether this is the base of a gate. Its copy is in raftlab's cache, so its path would only confuse.
     is_base: bool,
 }
 
@@ -241,8 +241,10 @@ impl LazyGoBuilder {
     }
 
     fn tell(&self, note: String) {
-        if !self.is_base && open(&self.notes).insert(note.clone()) {
-            console::warning(&note);
+        if open(&self.notes).insert(note.clone()) {
+            // A rule that is blind in the base can make an old problem look new.
+            let side = if self.is_base { "in the earlier version: " } else { "" };
+            console::warning(&format!("{side}{note}"));
         }
     }
 }
