@@ -38,17 +38,17 @@ pub(super) fn has_reached(
     listing: &Listing,
 ) -> bool {
     let duty = diagnosis.step.as_ref().map(|step| step.duty);
-    let (field, encoder) = match loss.evidence.first() {
+    let (field, encoder, call) = match loss.evidence.first() {
         // What a server does with a committed command does not depend on a reply.
         Some(Fact::ReplyReused { .. }) if matches!(duty, Some(Duty::RecogniseCopy | Duty::StoreValue)) => return false,
         Some(Fact::ReplyReused { place, .. }) if is_elsewhere(&SourceLocation::parse(place), diagnosis, listing) => {
             return false;
         }
-        Some(Fact::ReplyReused { field, .. }) => (field, None),
+        Some(Fact::ReplyReused { field, place }) => (field, None, Some(place)),
         Some(Fact::LowerCaseField { owner, field, .. }) if listing.is_inert(&format!("{owner}.{field}")) => {
             return false;
         }
-        Some(Fact::LowerCaseField { field, used, .. }) => (field, used.as_deref().map(SourceLocation::parse)),
+        Some(Fact::LowerCaseField { field, used, .. }) => (field, used.as_deref().map(SourceLocation::parse), used.as_ref()),
         _ => return true,
     };
     let field = field.rsplit('.').next().unwrap_or(field);
@@ -59,29 +59,41 @@ pub(super) fn has_reached(
     if is_saved && !has_failed_there && !history.is_some_and(|history| history.activity.has_restored()) {
         return false;
     }
+    let reads_lost_value = |step: &ServerStep| {
+        // A field that gob has left out is zero. So a line that has read no zero has used another value of that name.
+        let mut fitting = step.accesses.iter().filter(|access| access.was_zero || encoder.is_none());
+        fitting.any(|access| listing.line_at(&access.stack[0]).is_some_and(|line| reads(&line, field)))
+    };
     let mut wrong_steps = history.into_iter().flat_map(|history| history.wrong.iter().flatten());
     let Some((history, wrong)) = history.zip(wrong_steps.find(|wrong| Some(wrong.missed_duty()) == diagnosis.step))
     else {
-        return has_failed_there || diagnosis.locations.iter().any(|line| uses_field(line, field, listing));
+        // Without a wrong step, the code in the report must itself have had the value in hand.
+        let steps = history.map_or(&[][..], |history| &history.steps);
+        let has_read_it = |line: &Location| steps.iter().any(|step| has_run(step, line) && reads_lost_value(step));
+        let owns_it = |line: &Location| call.is_some_and(|call| calls_and_reads(line, call, field, listing));
+        return has_failed_there || diagnosis.locations.iter().any(|line| has_read_it(line) || owns_it(line));
     };
     let has_decoded = match &encoder {
         _ if is_saved => wrong.step.boots(),
         Some(call) => has_message_of(&wrong.step, call, history),
         None => wrong.step.received_replies().next().is_some(),
     };
-    // A field that gob has left out is zero. So a line that has read no zero has used another value of that name.
-    let mut fitting = wrong.step.accesses.iter().filter(|access| access.was_zero || encoder.is_none());
-    has_decoded || fitting.any(|access| listing.line_at(&access.stack[0]).is_some_and(|line| reads(&line, field)))
+    has_decoded || reads_lost_value(&wrong.step)
+}
+
+fn has_run(step: &ServerStep, line: &Location) -> bool {
+    line.actor.is_some_and(|actor| actor.server == step.server && step.at <= actor.step[0] && actor.step[1] <= step.end)
 }
 
 fn decodes(location: &Location, listing: &Listing) -> bool {
     listing.line_at(&location.source()).is_some_and(|line| line.names_field("Decode"))
 }
 
-/// Returns whether the function around a line of a diagnosis reads the `field`.
-fn uses_field(location: &Location, field: &str, listing: &Listing) -> bool {
-    let Some(line) = listing.line_at(&location.source()) else { return false };
-    listing.lines().any(|other| other.is_in_function_of(&line) && reads(&other, field))
+/// Returns whether the function around a line has made the `call` that lost the `field`, and reads that field. A clerk has no
+/// steps, so this is all that is known about it.
+fn calls_and_reads(location: &Location, call: &str, field: &str, listing: &Listing) -> bool {
+    let Some((line, call)) = listing.line_at(&location.source()).zip(listing.line(call)) else { return false };
+    call.is_in_function_of(&line) && listing.lines().any(|other| other.is_in_function_of(&line) && reads(&other, field))
 }
 
 fn reads(line: &SourceLine<'_>, field: &str) -> bool {
