@@ -1,7 +1,5 @@
 //! Says whether a fix has worked. A problem is new, still there, fixed, or not confirmed yet.
 
-use std::collections::BTreeSet;
-
 use colored::Colorize as _;
 
 use super::headline::full_name;
@@ -16,7 +14,8 @@ use crate::sim::evidence::Vocabulary;
 /// Maximum number of problems that a summary names for each answer.
 const NAMED: usize = 3;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+/// The best news comes first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum FixAnswer {
     Fixed,
     NotConfirmed,
@@ -90,10 +89,7 @@ pub(super) fn first_answer_line(changed: &ChangedProblem, rerun: RerunOutcome, t
 
 /// Returns the answers of a summary. Unless it `names_all`, it leaves out what the user has been told before.
 pub(super) fn answer_lines(verdict: &Verdict<'_>, names_all: bool) -> Vec<String> {
-    let mut changes = Vec::from_iter(verdict.changes.current.iter().chain(&verdict.changes.earlier));
-    // One bug has several entries in the history if its report has begun at different lines.
-    let mut names = BTreeSet::new();
-    changes.retain(|changed| names.insert(full_name(&changed.name, &verdict.summary.terms)));
+    let mut changes = one_for_each_bug(verdict);
     // The student is waiting for the answers about what was just edited.
     changes.order_by_key(|changed| !changed.is_edited);
     let mut lines = Vec::new();
@@ -123,6 +119,22 @@ pub(super) fn answer_lines(verdict: &Verdict<'_>, names_all: bool) -> Vec<String
     lines
 }
 
+/// One bug can have several entries in the history. It gets the worst of their answers, so it is only fixed once all of them are.
+fn one_for_each_bug<'a>(verdict: &'a Verdict<'_>) -> Vec<&'a ChangedProblem> {
+    let news = |changed: &ChangedProblem| changed.change.map(|change| answer(change, "").0);
+    let mut bugs = Vec::from_iter(&verdict.changes.current);
+    for changed in &verdict.changes.earlier {
+        match bugs.iter().position(|bug| bug.name.is_same_bug(&changed.name)) {
+            None => bugs.push(changed),
+            Some(place) if place >= verdict.changes.current.len() && news(changed) > news(bugs[place]) => {
+                bugs[place] = changed;
+            }
+            Some(_) => {}
+        }
+    }
+    bugs
+}
+
 /// Names so many problems in one line.
 pub(super) fn first_names(mut names: Vec<String>, named: usize) -> String {
     if names.len() > named {
@@ -138,13 +150,19 @@ mod tests {
     use crate::analysis::history::ProblemName;
     use crate::runner::{CampaignResults, Finding};
     use crate::sim::base::Seed;
+    use crate::sim::evidence::Fact;
 
     /// Each problem is the name of a rule, its change, and whether an earlier check has announced it.
     fn answers(problems: &[(&str, ProblemChange, bool)], names_all: bool) -> Vec<String> {
+        let with_finding = |&(rule, change, is_announced)| (Finding::new(rule, vec![]), change, is_announced);
+        answers_for(problems.iter().map(with_finding).collect(), names_all)
+    }
+
+    fn answers_for(problems: Vec<(Finding, ProblemChange, bool)>, names_all: bool) -> Vec<String> {
         let summary = DiagnosedResults::from(CampaignResults::new(Seed(1), std::iter::empty()));
         let mut verdict = Verdict::of_runs(&summary);
-        for &(rule, change, is_announced) in problems {
-            let name = ProblemName::new(Finding::new(rule, vec![]), Diagnosis::UNKNOWN);
+        for (finding, change, is_announced) in problems {
+            let name = ProblemName::new(finding, Diagnosis::UNKNOWN);
             let (change, test) = (Some(change), String::new());
             verdict.changes.earlier.push(ChangedProblem { name, change, is_edited: false, is_announced, test });
         }
@@ -164,5 +182,26 @@ mod tests {
     fn one_bug_gets_one_answer() {
         let entries = [ProblemChange::Back, ProblemChange::Hidden].map(|change| ("heartbeat rate", change, false));
         assert_eq!(answers(&entries, false), ["Still there: too many heartbeats (it had seemed fixed)"]);
+    }
+
+    #[test]
+    fn bug_is_only_fixed_once_all_its_entries_are() {
+        let changes = [ProblemChange::Fixed { runs: 7 }, ProblemChange::NotReached];
+        let lines = answers(&changes.map(|change| ("heartbeat rate", change, false)), false);
+        assert_eq!(lines, ["Not confirmed yet: too many heartbeats (its runs ended too early)"]);
+    }
+
+    #[test]
+    fn two_bugs_with_one_name_get_two_answers() {
+        let panic = |place: &str| {
+            let (who, message) = (String::new(), String::new());
+            Finding::new("panic", vec![Fact::Panicked { who, restarted: false, place: place.to_owned(), message }])
+        };
+        let fixed = (panic("a.rs:1:1"), ProblemChange::Fixed { runs: 7 }, false);
+        let lines = answers_for(vec![fixed, (panic("b.rs:9:1"), ProblemChange::Unchanged, false)], false);
+        assert!(
+            lines.len() == 2 && lines[0].starts_with("Fixed: ") && lines[1].starts_with("Still there: "),
+            "{lines:?}"
+        );
     }
 }

@@ -48,7 +48,9 @@ pub(super) fn has_reached(
         Some(Fact::LowerCaseField { owner, field, .. }) if listing.is_inert(&format!("{owner}.{field}")) => {
             return false;
         }
-        Some(Fact::LowerCaseField { field, used, .. }) => (field, used.as_deref().map(SourceLocation::parse), used.as_ref()),
+        Some(Fact::LowerCaseField { field, used, .. }) => {
+            (field, used.as_deref().map(SourceLocation::parse), used.as_ref())
+        }
         _ => return true,
     };
     let field = field.rsplit('.').next().unwrap_or(field);

@@ -45,6 +45,12 @@ impl ProblemName {
         ProblemId::with(&self.finding, &self.diagnosis)
     }
 
+    /// Returns whether two entries of the history are one bug. A campaign can report it twice, at different lines of a function.
+    /// Equal names prove nothing: for example, Raft and its service can both have a function `applier`.
+    pub(crate) fn is_same_bug(&self, other: &ProblemName) -> bool {
+        self.id().recurs_in(other.id()) && other.id().recurs_in(self.id())
+    }
+
     /// Returns whether it says no more than which rule or check has failed.
     pub(super) fn is_vague(&self) -> bool {
         self.diagnosis.step.is_none() && self.diagnosis.unwritten.is_none() && !self.finding.is_race()

@@ -191,9 +191,7 @@ impl ProblemHistory {
                 edits: theirs.edits.clone().filter(|_| stored.tokens == self.tokens),
                 ..theirs.clone()
             };
-            let is_same = |own: &HistoryEntry| {
-                own.name.id().recurs_in(theirs.name.id()) && theirs.name.id().recurs_in(own.name.id())
-            };
+            let is_same = |own: &HistoryEntry| own.name.is_same_bug(&theirs.name);
             let place = self.problems.iter().position(|own| own.id == theirs.id);
             let Some(place) = place.or_else(|| self.problems.iter().position(is_same)) else {
                 self.problems.push(theirs.clone());

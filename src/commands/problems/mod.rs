@@ -2,8 +2,6 @@
 
 pub(crate) mod args;
 
-use std::collections::BTreeSet;
-
 use crate::analysis::history::ProblemName;
 use crate::commands::open_problems::OpenProblems;
 use crate::project::cargo::find::crate_here;
@@ -71,15 +69,15 @@ fn current_rows(problems: &OpenProblems, terms: &Vocabulary) -> String {
 
 /// An earlier problem was not on the last screen, so it has no number. `replay` takes its test and its seed instead.
 fn earlier_rows(problems: &OpenProblems, terms: &Vocabulary) -> String {
-    let mut names = BTreeSet::new();
+    let mut listed: Vec<&ProblemName> = Vec::new();
     let mut rows = String::new();
     for entry in problems.earlier() {
-        let name = full_name(&entry.name, terms);
-        // One bug has several entries if its report has begun at different lines.
-        if names.insert(name.clone()) {
-            let run = format!("seen in {} --seed {}", entry.reported().test, entry.reported_seed());
-            rows += &list::row("-", entry.is_error, &name, &run);
+        if listed.iter().any(|name| name.is_same_bug(&entry.name)) {
+            continue;
         }
+        listed.push(&entry.name);
+        let run = format!("seen in {} --seed {}", entry.reported().test, entry.reported_seed());
+        rows += &list::row("-", entry.is_error, &full_name(&entry.name, terms), &run);
     }
     rows
 }
