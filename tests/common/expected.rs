@@ -41,8 +41,10 @@ pub(crate) fn expect(expected: Expected) -> Value {
     verbose.says(1, &[expected.rule, expected.evidence]);
     assert_eq!(evidence(&again.stderr), evidence(&verbose.stderr));
     let report = ended.stderr.lines().skip_while(|line| !line.starts_with("error: "));
-    let rows = report.take_while(|line| !line.is_empty()).count();
-    assert!((1..=20).contains(&rows) && !ended.stderr.contains(" at src/"), "{}", ended.stderr);
+    let rows = Vec::from_iter(report.take_while(|line| !line.is_empty()));
+    let before_effect = rows.iter().take_while(|line| !line.starts_with("  effect ")).count();
+    assert!((1..=12).contains(&before_effect) && rows.len() <= 16, "{}", ended.stderr);
+    assert!(!ended.stderr.contains(" at src/"), "{}", ended.stderr);
     let trace = std::fs::read(bench.path(run["trace"].as_str().expect("it left a trace"))).expect("it is there");
     assert!(again.stdout == trace, "the trace on stdout is not that of the campaign");
     failure.clone()

@@ -177,3 +177,20 @@ fn unchanged_lab_is_left_out() {
     let says = ["leaving out 3A 3B 3C 3D 3X: the code has not changed", "The gate passes"];
     solution.line("gate -n 1 --search-budget 0s").says(0, &says);
 }
+
+#[test]
+fn gate_says_which_version_has_a_blind_rule() {
+    // This name speaks against the commit index, so raftlab does not rely on the field.
+    let solution = committed(Solution::new().renamed("commitIndex", "counted")).renamed("counted", "commitIndex");
+    let ended = solution.line("gate 3A/initial-election -n 1 --against main --search-budget 0s");
+    ended.says(0, &["in the earlier version: not recognised: Raft.commitIndex"]);
+    assert_eq!(ended.stderr.matches("not recognised").count(), 1, "{}", ended.stderr);
+}
+
+#[test]
+fn interrupted_gate_has_no_verdict() {
+    let solution = committed(Solution::new()).with("raft/raft.go", "rf.restore()", "rf.restore(); rf.killed()");
+    let gate = super::process(&solution.0, &["gate", "3A/initial-election", "-n", "100000000", "--traces", "none"]);
+    let ended = super::common::summary::interrupted_at(gate, "At the pace");
+    ended.says(130, &["Interrupted.", "The gate has no verdict."]);
+}

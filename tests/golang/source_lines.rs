@@ -44,6 +44,9 @@ fn cause_begins_with_the_wrong_statement_in_every_report() {
     assert!(block.contains("also    role transitions"), "{block}");
     assert!(block.contains("\n  paper ") && block.contains("\n  trace "), "no row is cut:\n{block}");
     assert!(!ended.stderr.contains(".rs:"), "{}", ended.stderr);
+    let short = solution.line("test 3A -n 20 --fail-fast -j 1 --out short").stderr;
+    let report = short.lines().skip_while(|row| !row.starts_with("error: ")).take_while(|row| !row.is_empty());
+    assert!((5..=17).contains(&report.count()), "{short}");
 
     let cause = ended.json_of("cause").remove(0);
     let first = &cause["locations"][0];

@@ -42,10 +42,15 @@ fn part_without_heartbeats_is_not_finished_although_its_test_passes() {
 #[test]
 fn check_stops_at_the_part_that_is_not_written() {
     let solution = Solution::new().beginning("raft/persist.go", "persist()", "println(\"to do\"); return");
-    let ended = solution.run_in("src/raft", &["check", "-count=1", "--rules", "all,-data-race"]);
+    let mut check = super::process(&solution.0, &["check", "-count=1", "--rules", "all,-data-race"]);
+    check.current_dir(solution.0.path("src/raft")).env("COLUMNS", "80");
+    let ended = super::common::run(check);
     ended.says(1, &["10 of 10 tests pass", "not run, because 3C must work first", "--> persist.go:10, in persist"]);
     let screen: Vec<&str> = ended.stderr.lines().skip_while(|row| !row.starts_with("3A  Leader election")).collect();
     assert!(screen[2].starts_with("3C") && screen[2].ends_with("not written yet"), "{screen:#?}");
+    // Commands are never wrapped, so that they can be copied.
+    let fits = |row: &&str| row.chars().count() <= 80 || row.contains(env!("CARGO_BIN_EXE_raftlab"));
+    assert!(screen.iter().all(fits), "{screen:#?}");
     ended.says(1, &["\nnot written yet: persistence"]);
     super::common::summary::assert_four_answers(&ended, r"above, at persist.go:10", "raftlab check");
 

@@ -3,7 +3,7 @@
 use super::explainer::StepLocator;
 use super::path::{CandidateLine, choice};
 use super::tracer::{EffectiveStatement, ObservableEffect, ServerStep, StepInput};
-use super::words::{change, occasion};
+use super::words::{change, change_in, occasion};
 use super::wrong_step::{StatementSelector, WrongStep, differ};
 use crate::analysis::diagnosis::location::{LineExecution, Location};
 use crate::analysis::diagnosis::stored::Diagnosis;
@@ -147,7 +147,7 @@ impl StepLocator<'_> {
                 let stack = self.outside(self.callers(statement), |line| {
                     line.is_in_setter() || lacks_raft(line) || only_cuts(line)
                 });
-                choice(stack, change(statement, self.terms))
+                choice(stack, change_in(step, statement, self.terms))
             }
             StatementSelector::Decided(variable) => self.decision(step, changing(step, variable)?),
             StatementSelector::Restarted => self.restart(step),
@@ -343,7 +343,7 @@ impl StepLocator<'_> {
     fn decision(&self, step: &ServerStep, statement: &EffectiveStatement) -> Option<CandidateLine> {
         let history = &statement.act.history;
         let (server, term) = (step.server, step.before.term);
-        let says = change(statement, self.terms);
+        let says = change_in(step, statement, self.terms);
         if let Some(old) = self.stale_reply(step, statement)
             && let Some(check) = self.check_of_reply(step, statement)
         {

@@ -3,7 +3,7 @@
 use super::tracer::{EffectiveStatement, ServerStep, StepInput};
 use crate::sim::base::{Index, ServerId};
 use crate::sim::evidence::Vocabulary;
-use crate::sim::trace::{Description, ServerVariable, VisibleEffect};
+use crate::sim::trace::{Description, Role, ServerVariable, VisibleEffect};
 use crate::tester::rules::TermRuns;
 
 /// Maximum number of entries of a log that are shown.
@@ -57,6 +57,20 @@ pub(super) fn change(EffectiveStatement { server, act, .. }: &EffectiveStatement
         ServerVariable::Log => format!("the log of {server} changed from {before} to {after} elements"),
         _ => format!("{} of {server} changed from {before} to {after}", name(variable, terms)),
     }
+}
+
+/// Like [`change`], but names the new role, which only the state after the `step` shows.
+pub(super) fn change_in(step: &ServerStep, statement: &EffectiveStatement, terms: &Vocabulary) -> String {
+    let is_last_role = step.change_of(ServerVariable::Role).is_some_and(|last| std::ptr::eq(last, statement));
+    let what = match (step.before.role, step.after.role) {
+        (before, after) if !is_last_role || before == after => return change(statement, terms),
+        (_, Role::Leader) => "became the leader",
+        (_, Role::Candidate) => "became a candidate",
+        // raftlab also calls a candidate a follower if the code only stores who leads.
+        (Role::Leader, Role::Follower) => "stopped leading",
+        (_, Role::Follower) => "became a follower",
+    };
+    format!("{} {what} here", statement.server)
 }
 
 /// Says which step of its server is meant, such as `while it handled RequestVote#5`.

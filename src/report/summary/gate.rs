@@ -104,7 +104,7 @@ impl GateChanges<'_> {
             return "The gate fails, because the course's own command would now fail.".red().bold().to_string();
         }
         if verdict.status != CampaignStatus::Passed {
-            return "The gate has no verdict.".yellow().bold().to_string();
+            return no_verdict();
         }
         let headline =
             match verdict.problems.iter().filter(|problem| problem.is_error).count() + verdict.course_errors.len() {
@@ -213,6 +213,10 @@ impl GateChanges<'_> {
             has_name && row.judgement.tests.contains(&problem.lead().result.test)
         })
     }
+}
+
+pub(super) fn no_verdict() -> String {
+    "The gate has no verdict.".yellow().bold().to_string()
 }
 
 /// Returns the headline of a gate whose verdict does not depend on a comparison, unless it has no verdict.

@@ -45,7 +45,7 @@ impl SummaryResults<'_> {
             lines.extend(unexercised_part(summary));
         }
         lines.extend(special_runs(summary));
-        lines.push(format!("seed {}, digest {}", summary.seed, summary.digest()));
+        lines.push(format!("seed {}, digest {} (a hash of all runs)", summary.seed, summary.digest()));
         lines.extend(self.traces.map(|traces| trace_lines(traces, summary)).unwrap_or_default());
         lines
     }

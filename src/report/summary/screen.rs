@@ -9,7 +9,7 @@
 
 use colored::Colorize as _;
 
-use super::gate::{GateChanges, headline_without_base};
+use super::gate::{GateChanges, headline_without_base, no_verdict};
 use super::next::{NextGate, NextSteps};
 use super::parts::PartsOutline;
 use super::results::{SummaryResults, missing_traces};
@@ -324,8 +324,9 @@ impl<'a> Summary<'a> {
         if let Some(gate) = self.gate() {
             rows.extend(gate.rows(self.verdict()).iter().map(|row| wrap(row, self.page.width, 4)));
         }
-        if matches!(self.heading, Heading::Gate) && self.changes.is_none() && !self.is_interrupted {
-            rows.extend(headline_without_base(self.verdict()));
+        if matches!(self.heading, Heading::Gate) && self.changes.is_none() {
+            let headline = if self.is_interrupted { Some(no_verdict()) } else { headline_without_base(self.verdict()) };
+            rows.extend(headline);
         }
         if matches!(self.heading, Heading::Test) {
             rows.extend(self.results.by_runs());
