@@ -30,6 +30,8 @@ struct ClassPage<'a> {
     policy: Option<String>,
     differences: Vec<String>,
     max: Points,
+    /// The mean score.
+    mean: String,
     /// What the class would get under each named policy, as far as the runs tell.
     presets: Vec<OtherPolicy>,
     /// The submissions that are not graded, each with the reason.
@@ -98,7 +100,6 @@ struct SubmissionRow {
     alternatives: [String; PolicyPreset::ALL.len()],
     verdicts: SubmissionVerdicts,
     parts: Vec<PartScores>,
-    details: String,
     diagrams: Vec<String>,
 }
 
@@ -120,12 +121,14 @@ impl Gradebook<'_> {
     pub(crate) fn html(&self, title: &str) -> Result<String, askama::Error> {
         let grades = self.grades();
         let parts = PartColumns::all(&grades);
+        let scores = grades.iter().filter_map(|grade| mark::score_of(grade)).collect();
         let page = ClassPage {
             title,
             overview: self.overview().unwrap_or_default(),
             policy: grades.iter().find_map(|grade| grade.policy()).map(ToString::to_string),
             differences: self.differences.sentences(),
             max: grades.iter().map(|grade| grade.max()).max().unwrap_or_default(),
+            mean: mark::or(ScoreStatistics::of(scores).map(|scores| scores.mean), "–"),
             presets: PolicyPreset::ALL.into_iter().map(|preset| OtherPolicy::of(preset, &grades)).collect(),
             not_graded: grades
                 .iter()
@@ -249,7 +252,6 @@ impl SubmissionRow {
             notes: notes.join(", "),
             verdicts: SubmissionVerdicts::of(grade, |_| true),
             parts: parts.iter().map(|part| PartScores::of(grade, part)).collect(),
-            details: link_to("grade.md"),
             diagrams: row.diagrams.iter().map(|file| link_to(file)).collect(),
         }
     }
