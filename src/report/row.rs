@@ -8,6 +8,8 @@ use crate::runner::TestResults;
 /// The cells of one test.
 pub(super) struct TestRow {
     pub(super) test: String,
+    /// The worst of its runs: `failed`, `rule` or `passed`.
+    pub(super) kind: &'static str,
     /// The verdict of the test's own checks.
     pub(super) passed: String,
     pub(super) failed: String,
@@ -31,6 +33,11 @@ impl TestRow {
             |percent| test.reelections.percentile(percent).map_or_else(|| "-".to_owned(), |millis| millis.to_string());
         TestRow {
             test: test.test.path(),
+            kind: match (test.checks_failed(), test.failed()) {
+                (0, 0) => "passed",
+                (0, _) => "rule",
+                _ => "failed",
+            },
             passed: format!("{}/{}", test.checks_met, test.played),
             failed: match test.cut_short {
                 0 => test.checks_failed().to_string(),

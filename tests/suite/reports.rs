@@ -572,6 +572,48 @@ mod html {
         assert_eq!(counts(&read(&bench, "page.html")), [mistakes, 0]);
     }
 
+    /// The first impostor passes the tests while it breaks a rule, and the second one fails some of them.
+    #[test]
+    fn table_plot_and_json_agree() {
+        let mut kinds = std::collections::BTreeSet::new();
+        for bench in [Bench::impostor("commits-at-once"), Bench::impostor("votes-twice"), Bench::new()] {
+            let ended =
+                bench.run(&["test", "2A", "2B/basic-agree", "-n", "3", "--html", "a.html", "--message-format", "json"]);
+            let page = read(&bench, "a.html");
+            for test in ended.json_of("test") {
+                let number = |name: &str| test[name].as_u64().unwrap_or_else(|| panic!("no {name} in {test}"));
+                let [played, met, failed, broke] = ["played", "checks_met", "checks_failed", "rule_errors"].map(number);
+                let name = ["part", "test"].map(|field| test[field].as_str().expect("it is text")).join("/");
+                let kind = if failed > 0 {
+                    "failed"
+                } else if broke > 0 {
+                    "rule"
+                } else {
+                    "passed"
+                };
+                kinds.insert(kind);
+                let row = format!(
+                    "<tr class=\"has-{kind}\"><th scope=\"row\">{name}</th><td>{met}/{played}</td><td>{failed}</td><td>{broke}</td>"
+                );
+                assert!(page.contains(&row), "{row} is not in {page}");
+
+                let bar = page.split(&format!("<g><title>{name}: ")).nth(1).and_then(|rest| rest.split("</g>").next());
+                let bar = bar.expect("the first plot has the test");
+                let told = [(failed, "failed"), (broke, "broke a rule")]
+                    .map(|(runs, what)| if runs > 0 { format!(", {runs} {what}") } else { String::new() });
+                assert!(bar.starts_with(&format!("{met}/{played} passed{}</title>", told.concat())), "{bar}");
+                let width = |kind: &str| {
+                    let rest = bar.split(&format!("<rect class=\"{kind}\"")).nth(1)?.split("width=\"").nth(1)?;
+                    rest.split('"').next()?.parse::<f64>().ok()
+                };
+                let widths = ["good", "rule", "bad"].map(|kind| width(kind).unwrap_or(0.0));
+                let runs = widths.map(|width| (width / widths.iter().sum::<f64>() * played as f64).round() as u64);
+                assert_eq!(runs, [number("passed"), met - number("passed"), failed], "{bar}");
+            }
+        }
+        assert_eq!(kinds.len(), 3, "the campaigns have each verdict: {kinds:?}");
+    }
+
     #[test]
     fn every_plot_has_a_title_and_a_role() {
         let bench = Bench::new();

@@ -69,12 +69,9 @@ pub(crate) fn shown_problems<'a>(account: &'a ReportInput<'_>) -> Vec<(&'a Probl
 pub(crate) fn html(account: &ReportInput<'_>, diagrams: &[Option<String>]) -> Result<String, askama::Error> {
     let summary = account.summary;
     let mut links = diagrams.iter().cloned();
-    let shown = shown_problems(account).into_iter().zip(&account.verdict.changes.current);
-    let mistakes: Vec<ProblemCard> = shown
-        .map(|((problem, block), changed)| {
-            ProblemCard::of(account, problem, &changed.name, block, links.next().flatten())
-        })
-        .collect();
+    let shown = shown_problems(account).into_iter().enumerate();
+    let mistakes: Vec<ProblemCard> =
+        shown.map(|(place, (_, block))| ProblemCard::of(account, place, block, links.next().flatten())).collect();
     let page = Page {
         name: account.name(),
         state: account.state(),

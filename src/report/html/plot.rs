@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::report::units::{count, percent};
+use crate::report::row::TestRow;
 use crate::runner::TestResults;
 
 /// Horizontal position at which a plot begins. Its labels are on the left.
@@ -176,7 +176,7 @@ fn short(number: u64) -> String {
     unit.map_or_else(|| number.to_string(), |(size, unit)| format!("{}{unit}", number / size))
 }
 
-/// The share of runs that passed in each test.
+/// The share of each verdict in the runs of each test.
 pub(super) struct PassRatePlot {
     pub(super) width: f64,
     pub(super) height: f64,
@@ -188,12 +188,16 @@ pub(super) struct PassRateBar {
     pub(super) label: String,
     pub(super) told: String,
     pub(super) y: f64,
-    pub(super) x: f64,
-    pub(super) passed: f64,
-    /// Horizontal position at which the failed part begins.
-    pub(super) split: f64,
-    pub(super) failed: f64,
+    pub(super) parts: Vec<BarPart>,
+    /// Horizontal position of the text.
     pub(super) end: f64,
+}
+
+/// The runs of one test with the same verdict.
+pub(super) struct BarPart {
+    pub(super) kind: &'static str,
+    pub(super) x: f64,
+    pub(super) width: f64,
 }
 
 impl PassRatePlot {
@@ -207,20 +211,32 @@ impl PassRatePlot {
 
 impl PassRateBar {
     fn of(test: &TestResults, y: f64) -> PassRateBar {
-        let width = WIDTH - 130.0;
-        let share = test.failed() as f64 / test.played as f64;
+        const BAR: f64 = 220.0;
         // A single failure among thousands of runs must be visible.
-        let failed = if test.failed() > 0 { (width * share).max(3.0) } else { 0.0 };
-        PassRateBar {
-            label: test.test.path(),
-            told: format!("{} of {}", percent(test.passed as f64 / test.played as f64), count(test.played, "run")),
-            y,
-            x: LEFT,
-            passed: tenths(width - failed),
-            split: tenths(LEFT + width - failed),
-            failed: tenths(failed),
-            end: LEFT + width + 8.0,
+        const NARROWEST: f64 = 3.0;
+        let verdicts = [
+            ("good", test.passed),
+            ("rule", test.checks_met.saturating_sub(test.passed)),
+            ("bad", test.checks_failed()),
+            ("unknown", test.cut_short),
+        ];
+        let (mut parts, mut x) = (Vec::new(), LEFT);
+        for (kind, runs) in verdicts.into_iter().filter(|(_, runs)| *runs > 0) {
+            let width = (BAR * runs as f64 / test.played as f64).max(NARROWEST);
+            parts.push(BarPart { kind, x: tenths(x), width: tenths(width) });
+            x += width;
         }
+        // The text repeats the cells of the table.
+        let row = TestRow::of(test);
+        let mut told = format!("{} passed", row.passed);
+        for (runs, what) in
+            [(test.checks_failed(), "failed"), (test.cut_short, "unknown"), (test.runs_with_errors(), "broke a rule")]
+        {
+            if runs > 0 {
+                let _ = write!(told, ", {runs} {what}");
+            }
+        }
+        PassRateBar { label: row.test, told, y, parts, end: LEFT + BAR + 14.0 }
     }
 }
 

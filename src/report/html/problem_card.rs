@@ -1,28 +1,26 @@
 //! One mistake on the page about a campaign.
 
-use crate::analysis::diagnosis::{Location, Problem};
-use crate::analysis::history::ProblemName;
+use crate::analysis::diagnosis::Location;
 use crate::report::ReportInput;
-use crate::report::headline::full_name;
+use crate::report::headline::headline;
 use crate::report::plain::{clipped, line};
+use crate::report::problems::describe;
 use crate::report::units::count;
-use crate::runner::FindingGroup;
 
 /// Maximum number of facts above the full description, and of characters in a sentence.
 const FACTS: usize = 4;
 const SENTENCE_MAX: usize = 400;
 
 pub(super) struct ProblemCard {
+    /// The sentence with which the report in the terminal begins.
     pub(super) heading: String,
     pub(super) is_warning: bool,
-    /// Such as `3 of 20 runs`.
+    /// What it does to the tests, as in the terminal.
+    pub(super) effect: String,
+    /// Such as `3 of 20 runs of 2B/backup`.
     pub(super) frequency: String,
-    /// The test of the run that shows it.
-    pub(super) test: String,
-    /// The tests of the course that fail because of it.
-    pub(super) fails: Vec<String>,
     pub(super) location: Option<Location>,
-    /// Why the step is wrong, and the first of the evidence.
+    /// The values of the wrong step, and the first of the evidence.
     pub(super) sentences: Vec<String>,
     /// The full description.
     pub(super) block: String,
@@ -33,28 +31,24 @@ pub(super) struct ProblemCard {
 }
 
 impl ProblemCard {
-    pub(super) fn of(
-        account: &ReportInput<'_>,
-        problem: &Problem<'_>,
-        name: &ProblemName,
-        block: String,
-        diagram: Option<String>,
-    ) -> ProblemCard {
-        let (summary, FindingGroup { result, finding, .. }, runs) = (account.summary, problem.lead(), problem.runs());
-        let played = summary.runs_of_tests(&runs.keys().copied().collect());
-        let why = problem.diagnosis().why().into_iter().next();
-        let why = problem.unwritten.map(|piece| format!("{}. Next: {}", piece.evidence(), piece.task())).or(why);
+    pub(super) fn of(account: &ReportInput<'_>, place: usize, block: String, diagram: Option<String>) -> ProblemCard {
+        let description = describe(&account.verdict.problems, place, account.summary);
+        let (result, finding, diagnosis) = (description.result, description.finding, description.diagnosis);
+        let next = diagnosis.unwritten.map(|piece| format!("Next: {}", piece.task()));
+        let why = next.into_iter().chain(diagnosis.details().map(|text| text.trim().to_owned()));
+        let frequency = description
+            .frequency
+            .map(|seen| format!("{} of {} of {}", seen.runs, count(seen.played, "run"), seen.tests));
         // A note says how far to trust the finding, so it is never left out.
         let (notes, facts): (Vec<_>, Vec<_>) = finding.evidence.iter().partition(|fact| fact.is_note());
         let seen = facts.into_iter().take(FACTS).chain(notes).map(|fact| fact.text(&result.wording.terms));
         ProblemCard {
-            heading: shortened(&full_name(name, &result.wording.terms)),
-            is_warning: !problem.is_error,
-            frequency: format!("{} of {}", runs.values().sum::<u64>(), count(played, "run")),
-            test: result.test.path(),
-            fails: problem.failed_tests().iter().map(|test| line(&summary.tests[*test].test.course_name)).collect(),
-            location: problem.locations().first().cloned(),
-            sentences: why.into_iter().chain(seen).map(|text| shortened(&text)).collect(),
+            heading: shortened(&headline(finding, diagnosis, &result.wording.terms)),
+            is_warning: !description.is_error,
+            effect: shortened(&description.effect.unwrap_or_default()),
+            frequency: shortened(&frequency.unwrap_or_default()),
+            location: description.locations.into_iter().next(),
+            sentences: why.chain(seen).map(|text| shortened(&text)).collect(),
             block,
             diagram,
             view: account.replay.view_of_run(result),

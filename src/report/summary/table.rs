@@ -63,7 +63,7 @@ fn drawn(tests: &[&TestResults], columns: usize) -> String {
     let mut table = Table::new();
     table.load_style(presets::NOTHING).set_header(&HEAD[..columns]);
     for test in tests {
-        let TestRow { test, passed, failed, rule_errors, bound: _, virtual_seconds, rpcs, bytes, ops, reelections } =
+        let TestRow { test, passed, failed, rule_errors, virtual_seconds, rpcs, bytes, ops, reelections, .. } =
             TestRow::of(test);
         table.add_row(&[test, passed, failed, rule_errors, virtual_seconds, rpcs, bytes, ops, reelections][..columns]);
     }
