@@ -59,7 +59,7 @@ pub(super) fn name_of_finding(finding: &Finding, diagnosis: &Diagnosis, terms: &
 }
 
 /// Describes a finding in one sentence: its first wrong step if that is known, or else what was seen.
-pub(super) fn headline(finding: &Finding, diagnosis: &Diagnosis, terms: &Vocabulary) -> String {
+pub(crate) fn headline(finding: &Finding, diagnosis: &Diagnosis, terms: &Vocabulary) -> String {
     if let Some(piece) = diagnosis.unwritten {
         return format!("{}; {}", piece.name(), piece.evidence());
     }

@@ -83,7 +83,7 @@ mod wrap;
 pub(crate) use comparison::comparison_text;
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) use diagram::drawing::drawing_of;
-pub(crate) use diagram::{Diagram, DiagramSink, StepCode};
+pub(crate) use diagram::{Diagram, DiagramData, DiagramSink, StepCode};
 pub(crate) use event::ReportEvent;
 pub(crate) use experiment::{experiment_line, experiment_text};
 pub(crate) use failure::failure_title;

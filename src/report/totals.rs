@@ -4,7 +4,9 @@ use super::failure::some_of;
 use super::units::{count, percent};
 use crate::analysis::diagnosis::ProblemHarm;
 use crate::analysis::verdict::Verdict;
-use crate::runner::{CampaignEnding, CampaignResults, RunOutcome, TestResults, failure_rate_upper_95};
+use crate::runner::{
+    CampaignEnding, CampaignResults, Finding, RunOutcome, RunResult, TestResults, failure_rate_upper_95,
+};
 use crate::sim::base::OrderBy as _;
 
 /// Maximum number of failing tests whose failure rate is named.
@@ -50,6 +52,27 @@ pub(crate) fn verdict(Verdict { summary, problems, .. }: &Verdict<'_>) -> String
         parts.push(format!("{ended_early} ended early with an error"));
     }
     format!("{played}: {}", parts.join("; "))
+}
+
+/// What [`verdict`] says about one run.
+#[derive(serde::Serialize)]
+pub(super) struct RunVerdict {
+    /// Chooses the colour: `passed`, `rule` or `failed`.
+    pub(super) kind: &'static str,
+    pub(super) words: &'static str,
+}
+
+/// `finding` is the one that the reader sees. It can be a warning in a run that passed.
+pub(super) fn verdict_of_run(result: &RunResult, finding: Option<&Finding>) -> RunVerdict {
+    let has_error = result.run.findings().any(|finding| finding.severity_in(&result.test).is_error());
+    let (kind, words) = match result.run.checks_met {
+        _ if finding.is_none() => ("passed", "passed"),
+        Some(false) => ("failed", "failed its test"),
+        Some(true) if has_error => ("rule", "passed its test, but broke a rule"),
+        Some(true) => ("rule", "passed its test, with a warning"),
+        None => ("failed", "ended early with an error"),
+    };
+    RunVerdict { kind, words }
 }
 
 /// Says how many runs of a test have failed its own checks, and how many others have an error.

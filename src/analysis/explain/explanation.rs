@@ -102,17 +102,6 @@ pub(crate) fn explain(
     Some(Explanation { later, ..explained })
 }
 
-/// Plays a failed run again on this thread, and returns [`Explanation::cited`].
-#[cfg(feature = "grade")]
-pub(crate) fn cited_lines(attempt: &crate::runner::PreparedRun<'_>, run: &Run) -> Vec<String> {
-    let Some((finding, at)) = run.outcome.finding().and_then(|finding| Some((finding, finding.at?))) else {
-        return vec![];
-    };
-    let witness = Rc::new(RefCell::new(FailureObserver::of(finding, at)));
-    crate::runner::run_until(attempt.test, attempt.config, attempt.seed, at, witness.clone(), attempt.pulse.clone());
-    witness.take().cited
-}
-
 fn replay(test: &Test, config: &RunConfig, seed: Seed, first: &Run) -> Option<Explanation> {
     let finding = first.outcome.finding()?;
     let at = finding.at?;

@@ -14,8 +14,6 @@ use std::thread;
 use std::time::Duration;
 
 pub(crate) use excerpt::Excerpt;
-#[cfg(feature = "grade")]
-pub(crate) use explanation::cited_lines;
 pub(crate) use explanation::{Explanation, LastLines, RestOfRun, explain};
 
 /// How often a wait checks for Ctrl-C.

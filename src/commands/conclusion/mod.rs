@@ -66,7 +66,7 @@ impl<'a> Conclusion<'a> {
         if plan.output.shrinks {
             reruns::shrink_problems(campaign, &input.verdict);
         }
-        recorder.lost_something |= !report::write(&plan.output.reports, &input);
+        recorder.lost_something |= !report::write(&plan.output.reports, &input, Some(campaign));
         plan.reporter.report(ReportEvent::Finished(&self.summary(&input.verdict, &recorder)));
         match failed_build {
             Some(failed) => Err(failed.clone()),

@@ -10,6 +10,7 @@ use std::path::Path;
 use crate::analysis::compare::CampaignComparison;
 use crate::analysis::diagnosis::DiagnosedResults;
 use crate::analysis::verdict::{Verdict, VerdictContext};
+use crate::commands::campaign::steps::Campaign;
 use crate::commands::test::baseline;
 use crate::project::dirs::outputs;
 use crate::project::error::{CommandError, Exit};
@@ -41,7 +42,8 @@ pub(crate) fn run(args: &ReportArgs) -> Result<Exit, CommandError> {
         VerdictContext { comparison, allows_known: args.allow_known, ..VerdictContext::default() },
     );
     let account = ReportInput { manifest, summary: &summary, replay: &replay, comparison, verdict };
-    Ok(if write(&args.reports, &account) { Exit::Passed } else { Exit::Environment })
+    // This command never runs a solution, which can be a stranger's.
+    Ok(if write(&args.reports, &account, None) { Exit::Passed } else { Exit::Environment })
 }
 
 fn compare(args: &ReportArgs, baseline: &Path) -> Result<CampaignComparison, CommandError> {
@@ -52,11 +54,11 @@ fn compare(args: &ReportArgs, baseline: &Path) -> Result<CampaignComparison, Com
 }
 
 /// Writes the requested reports. Returns whether all were written. A report that cannot be written causes an error
-/// message, and the others are still written.
-pub(super) fn write(reports: &ReportOptions, account: &ReportInput<'_>) -> bool {
+/// message, and the others are still written. A `campaign` that has just ended repeats runs for the diagrams.
+pub(super) fn write(reports: &ReportOptions, account: &ReportInput<'_>, campaign: Option<&Campaign>) -> bool {
     let junit = reports.junit.as_deref().map(|path| (path, junit(account).map_err(|error| error.to_string())));
     let markdown = reports.markdown.as_deref().map(|path| (path, Ok(markdown(account))));
-    let html = reports.html.as_deref().map(|path| (path, page(path, account)));
+    let html = reports.html.as_deref().map(|path| (path, page(path, account, campaign)));
     let files = [junit, markdown, html].into_iter().flatten().map(|(path, text)| write_one(path, text));
     let github = reports.github.then(|| [annotate(account), sum_up(account)]).into_iter().flatten();
     let failed = files.chain(github).filter_map(Result::err);
@@ -64,8 +66,8 @@ pub(super) fn write(reports: &ReportOptions, account: &ReportInput<'_>) -> bool 
 }
 
 /// Draws the mistakes, and returns the page that shows them.
-fn page(path: &Path, account: &ReportInput<'_>) -> Result<String, String> {
-    let diagrams = drawings::draw(path, account)?;
+fn page(path: &Path, account: &ReportInput<'_>, campaign: Option<&Campaign>) -> Result<String, String> {
+    let diagrams = drawings::draw(path, account, campaign)?;
     html(account, &diagrams).map_err(|error| error.to_string())
 }
 

@@ -16,7 +16,7 @@ use crate::project::error::{CommandError, Exit};
 use crate::project::output;
 use crate::project::solution::BuiltIn;
 use crate::report::console;
-use crate::report::{Diagram, DiagramSink, failure_title};
+use crate::report::{Diagram, DiagramData, DiagramSink, failure_title};
 use crate::runner::{Run, lines_of, write_whole};
 use crate::sim::base::Instant;
 use crate::sim::trace::parse::TraceLine;
@@ -28,7 +28,7 @@ pub(crate) fn run(mut args: DiagramArgs, own: BuiltIn<'_>) -> Result<Exit, Comma
     outputs::check(args.out.as_deref())?;
     let target = PageDestination { out: args.out.take(), opens: !args.no_open };
     if let Some(file) = trace_file(&args) {
-        return target.take(&stored(file)?);
+        return target.take(&Diagram::of_file(Path::new(file), stored(file)?));
     }
     let single = SingleRun::find(args.source.as_deref(), &mut args.run, own, 1)?;
     install_logger();
@@ -42,7 +42,7 @@ pub(crate) fn trace_file(args: &DiagramArgs) -> Option<&str> {
 }
 
 /// Reads a stored trace.
-pub(super) fn stored(name: &str) -> Result<Diagram, CommandError> {
+pub(super) fn stored(name: &str) -> Result<DiagramData, CommandError> {
     let path = Path::new(name);
     if !path.exists() {
         return Err(CommandError::usage(format!(
@@ -63,7 +63,7 @@ pub(super) fn stored(name: &str) -> Result<Diagram, CommandError> {
             "{name} is not a trace: its first line does not start with a time and a topic"
         )));
     }
-    Ok(Diagram::of_trace(path, trace))
+    Ok(DiagramData::of_trace(&trace))
 }
 
 /// Plays a run and draws it. If the run gets stuck, draws it up to there, and ends the process.
@@ -93,8 +93,8 @@ fn draw(single: &SingleRun, run: Run, recording: DiagramSink, target: &PageDesti
         failure_title(&result, &diagnosis)
     });
     single.solution.say_if_reference();
-    let diagram =
-        Diagram::of_recording(&result, explanation.as_ref(), &single.replay, recording, &single.listing, &diagnosis);
+    let data = recording.finish(&single.listing);
+    let diagram = Diagram::of_run(&result, explanation.as_ref(), &diagnosis, &single.replay, data);
     let diagram = diagram.with_code(&code_near_failure(single, &result.run, &diagnosis));
     target.take(&diagram)
 }

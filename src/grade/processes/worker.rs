@@ -37,7 +37,7 @@ const WATCH_INTERVAL: Duration = Duration::from_millis(100);
 pub(in crate::grade) const RULES: RuleSettings = RuleSettings { keep_going: true, ..RuleSettings::ALL };
 
 /// Plays a failed run again, and returns what its diagram shows. Reports are in a higher layer, so the caller provides this.
-type DiagramRecorder = fn(&PreparedRun<'_>, &Run, &Listing) -> Option<Vec<u8>>;
+type DiagramRecorder = fn(&PreparedRun<'_>, &Listing) -> Option<Vec<u8>>;
 
 /// A player process's connection to the grader.
 pub(crate) struct GraderConnection {
@@ -64,7 +64,7 @@ impl GraderConnection {
         let gaps = hello.confinement.apply();
         frames.send(&ConfinedMessage { gaps })?;
         Ok((
-            GraderConnection { frames, hello, tester: None, listing: Listing::default(), recorder: |_, _, _| None },
+            GraderConnection { frames, hello, tester: None, listing: Listing::default(), recorder: |_, _| None },
             prepared,
         ))
     }
@@ -171,7 +171,7 @@ fn work(
                     ReplyAttachment::Trace => {
                         attempt.run(RecordingPolicy::All, false).trace.and_then(|trace| trace.compressed().ok())
                     }
-                    ReplyAttachment::Drawing => recorder(&attempt, &run, listing),
+                    ReplyAttachment::Drawing => recorder(&attempt, listing),
                 };
                 // A submission can print more than fits into a frame.
                 let attachment = attachment.filter(|bytes| bytes.len() <= FRAME_MAX);

@@ -7,7 +7,8 @@ use crate::analysis::diagnosis::Location;
 use crate::grade::{BugCost, Grade, diagram_of};
 use crate::report::ReplayCommand;
 use crate::report::description::{DetailLevel, FindingDescription};
-use crate::report::plain::{clipped, plain};
+use crate::report::headline::headline;
+use crate::report::plain::{clipped, line, plain};
 use crate::report::problems::describe;
 use crate::tester::lab::SeedSource;
 
@@ -20,6 +21,8 @@ const LINE_MAX: usize = 600;
 /// One mistake.
 pub(super) struct BugAdvice {
     pub(super) title: String,
+    /// The sentence with which the report in the terminal begins.
+    pub(super) headline: String,
     /// What its rule demands. Empty if it is not about a rule.
     pub(super) demand: &'static str,
     pub(super) cost: BugCost,
@@ -66,6 +69,10 @@ pub(super) fn advice(grade: &Grade, replay: &ReplayCommand) -> Vec<BugAdvice> {
         let text = plain(&description.text(DetailLevel::Full, replay));
         all.push(BugAdvice {
             title: names::title_of_problem(problem),
+            headline: line(&clipped(
+                &headline(&lead.finding, problem.diagnosis(), &lead.result.wording.terms),
+                LINE_MAX,
+            )),
             demand: names::demand(&lead.finding.rule),
             cost,
             location: problem.locations().first().cloned(),

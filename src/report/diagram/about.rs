@@ -9,13 +9,15 @@ use crate::analysis::explain::Explanation;
 use crate::report::ReplayCommand;
 use crate::report::description::{DetailLevel, FindingDescription};
 use crate::report::failure::of_run;
+use crate::report::headline::headline;
 use crate::report::plain::plain;
 use crate::report::replay::{program, quoted};
-use crate::runner::{Finding, FindingGroup, RunResult, failure_in};
+use crate::report::totals::{RunVerdict, verdict_of_run};
+use crate::runner::{Finding, FindingGroup, RunResult, cited_lines, failure_in};
 use crate::sim::base::{Seed, ServerId};
 use crate::sim::evidence::{Fact, FactReferences, Vocabulary};
 use crate::sim::trace::parse::{LineRecord, tester_records};
-use crate::tester::cluster::Check;
+use crate::tester::rules::RuleTopic;
 
 /// What the page needs to know about a run, apart from its events.
 #[derive(Serialize)]
@@ -25,8 +27,8 @@ pub(super) struct RunDescription {
     /// Empty if the seed is unknown.
     pub(super) seed: String,
     servers: usize,
-    outcome: &'static str,
-    /// The command that prints the same run.
+    verdict: RunVerdict,
+    /// The command that shows the same run.
     command: String,
     failure: Option<DiagramFailure>,
 }
@@ -35,8 +37,10 @@ pub(super) struct RunDescription {
 #[derive(Serialize)]
 struct DiagramFailure {
     rule: String,
-    /// What has happened, if a check has failed. Its name, such as `one`, says nothing to a reader.
-    title: Option<&'static str>,
+    /// The sentence with which the report in the terminal begins.
+    headline: String,
+    /// Whether something has not happened. Any earlier event of any server can then be a cause.
+    is_absence: bool,
     at_us: Option<u64>,
     /// Where the page opens, if that is earlier: a call that hangs is only reported two minutes later.
     began_us: Option<u64>,
@@ -44,6 +48,11 @@ struct DiagramFailure {
     evidence: Vec<DiagramFact>,
     /// The source lines, the first wrong step first.
     locations: Vec<Location>,
+    /// The server that ran the first of these lines, and the first and the last instant of that step.
+    step_server: Option<usize>,
+    step_us: Option<[u64; 2]>,
+    /// The values of the wrong step, and what else the diagnosis has shown.
+    why: Vec<String>,
     /// What has happened to the shard that the failure is about.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     story: Vec<String>,
@@ -66,11 +75,13 @@ struct DiagramFact {
     indices: Vec<u64>,
     /// The kind of event that it means, as `trace.js` names it. A server often does several things in one instant.
     kind: Option<&'static str>,
+    /// Whether it is about a message.
+    has_call: bool,
 }
 
 impl DiagramFact {
     fn of(fact: &Fact, terms: &Vocabulary) -> DiagramFact {
-        let FactReferences { instants, indices, .. } = FactReferences::in_facts([fact]);
+        let FactReferences { instants, indices, calls, .. } = FactReferences::in_facts([fact]);
         let kind = match fact {
             Fact::Applied { .. } | Fact::AppliedIndex { .. } | Fact::AppliedOutOfOrder { .. } => Some("APPLIED"),
             _ => fact.is_about_snapshot().then_some("SNAPSHOT"),
@@ -80,6 +91,7 @@ impl DiagramFact {
             instants: instants.iter().map(|at| at.as_micros()).collect(),
             indices: indices.into_iter().collect(),
             kind,
+            has_call: !calls.is_empty(),
         }
     }
 }
@@ -97,35 +109,32 @@ impl RunDescription {
             let mistakes = possible_bugs(result, run.finding, diagnosis);
             plain(&FindingDescription { explanation, mistakes, ..run }.text(DetailLevel::Full, replay))
         });
-        let lines = explanation.map_or_else(Vec::new, |explanation| explanation.cited.clone());
-        let failure = |finding| DiagramFailure::of(finding, diagnosis, block, lines, &result.wording.terms);
+        RunDescription::of(result, result.run.outcome.finding(), diagnosis, block, replay, trace)
+    }
+
+    /// Describes the run that shows a problem, which need not be its outcome. `block` is the full report.
+    pub(super) fn problem(problem: &Problem<'_>, block: &str, replay: &ReplayCommand, trace: &str) -> RunDescription {
+        let FindingGroup { result, finding, .. } = problem.lead();
+        RunDescription::of(result, Some(finding), problem.diagnosis(), block.to_owned(), replay, trace)
+    }
+
+    fn of(
+        result: &RunResult,
+        finding: Option<&Finding>,
+        diagnosis: &Diagnosis,
+        block: String,
+        replay: &ReplayCommand,
+        trace: &str,
+    ) -> RunDescription {
         RunDescription {
             test: result.test.path(),
             title: result.test.title.clone(),
             seed: result.seed.to_string(),
             servers: servers_in(trace),
-            outcome: result.run.outcome.name(),
-            command: replay.of_run(result),
-            failure: result.run.outcome.finding().map(failure),
+            verdict: verdict_of_run(result, finding),
+            command: replay.view_of_run(result),
+            failure: finding.map(|finding| DiagramFailure::of(finding, diagnosis, block, trace, &result.wording.terms)),
         }
-    }
-
-    /// Sets the trace lines of the events that the evidence refers to.
-    #[cfg(all(unix, feature = "grade"))]
-    pub(super) fn citing(self, lines: Vec<String>) -> RunDescription {
-        RunDescription { failure: self.failure.map(|failure| DiagramFailure { lines, ..failure }), ..self }
-    }
-
-    /// Replaces the failure by a mistake of the same run, which `block` describes.
-    pub(super) fn showing(self, problem: &Problem<'_>, block: &str) -> RunDescription {
-        let FindingGroup { result, finding, .. } = problem.lead();
-        let mut failure =
-            DiagramFailure::of(finding, problem.diagnosis(), block.to_owned(), vec![], &result.wording.terms);
-        // A trace only knows these for the run's outcome.
-        if let Some(outcome) = self.failure.filter(|_| result.run.outcome.finding() == Some(finding)) {
-            failure.lines = outcome.lines;
-        }
-        RunDescription { title: result.test.title.clone(), failure: Some(failure), ..self }
     }
 
     /// Describes the run of a stored trace. Campaigns name their traces `<test>/<iteration>-<seed>.log`.
@@ -141,35 +150,40 @@ impl RunDescription {
             title: String::new(),
             seed: seed.map_or_else(String::new, |seed| seed.to_string()),
             servers: servers_in(trace),
-            outcome: if has_failed { "failed" } else { "passed" },
+            // A trace does not say whether the test's own checks passed.
+            verdict: if has_failed {
+                RunVerdict { kind: "failed", words: "has an error" }
+            } else {
+                RunVerdict { kind: "passed", words: "no error in this trace" }
+            },
             command: format!("{} show {}", program(), quoted(&path.display().to_string())),
-            failure: failure.map(|(finding, lines)| {
-                DiagramFailure::of(&finding, &Diagnosis::UNKNOWN, String::new(), lines, &Vocabulary::default())
+            failure: failure.map(|finding| {
+                DiagramFailure::of(&finding, &Diagnosis::UNKNOWN, String::new(), trace, &Vocabulary::default())
             }),
         }
     }
 }
 
 impl DiagramFailure {
-    fn of(
-        finding: &Finding,
-        diagnosis: &Diagnosis,
-        block: String,
-        lines: Vec<String>,
-        terms: &Vocabulary,
-    ) -> DiagramFailure {
+    fn of(finding: &Finding, diagnosis: &Diagnosis, block: String, trace: &str, terms: &Vocabulary) -> DiagramFailure {
         let locations = &diagnosis.locations;
+        let actor = locations.first().and_then(|first| first.actor);
+        let values = diagnosis.step.iter().flat_map(|step| &step.values).map(ToString::to_string);
         DiagramFailure {
             rule: plain(&finding.rule),
-            title: Check::named(&finding.rule).map(Check::title),
+            headline: plain(&headline(finding, diagnosis, terms)),
+            is_absence: finding.is_about(RuleTopic::Progress) || finding.is_blockage() || finding.has_open_call(),
             at_us: finding.at.map(|at| at.as_micros()),
             began_us: beginning_of_hang(finding, locations),
             servers: finding.servers.iter().copied().map(ServerId::number).collect(),
             evidence: finding.evidence.iter().map(|fact| DiagramFact::of(fact, terms)).collect(),
             locations: locations.clone(),
+            step_server: actor.map(|actor| actor.server.server).or(diagnosis.server).map(ServerId::number),
+            step_us: actor.map(|actor| actor.step.map(|at| at.as_micros())),
+            why: values.chain(diagnosis.notes.iter().cloned()).map(|text| plain(text.trim())).collect(),
             story: diagnosis.story.iter().map(|line| plain(line)).collect(),
             block,
-            lines,
+            lines: cited_lines(trace, finding),
             indices: FactReferences::in_facts(&finding.evidence).indices.into_iter().collect(),
         }
     }
@@ -224,7 +238,7 @@ mod tests {
     #[test]
     fn trace_with_an_unusual_name_keeps_it() {
         let about = RunDescription::stored(Path::new("my run.log.zst"), TRACE);
-        assert_eq!((&*about.test, &*about.seed, about.outcome), ("my run.log.zst", "", "passed"));
+        assert_eq!((&*about.test, &*about.seed, about.verdict.kind), ("my run.log.zst", "", "passed"));
         assert!(about.failure.is_none() && about.command.ends_with(" show 'my run.log.zst'"), "{}", about.command);
     }
 }

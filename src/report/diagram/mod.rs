@@ -25,6 +25,8 @@ mod states;
 
 use std::path::Path;
 
+use serde::{Deserialize, Serialize};
+
 use self::about::RunDescription;
 use self::packed::{packed, packed_output};
 use self::records::write_records;
@@ -41,7 +43,7 @@ use crate::sim::trace::{Sink, TextSink, TraceEvent};
 const PAGE: &str = include_str!("page.html");
 const STYLE: &str = include_str!("style.css");
 /// The scripts, in the order in which they are loaded.
-const SCRIPTS: [&str; 28] = [
+const SCRIPTS: [&str; 29] = [
     include_str!("scripts/base.js"),
     include_str!("scripts/trace.js"),
     include_str!("scripts/scale.js"),
@@ -69,21 +71,39 @@ const SCRIPTS: [&str; 28] = [
     include_str!("scripts/search.js"),
     include_str!("scripts/export.js"),
     include_str!("scripts/keys.js"),
+    include_str!("scripts/address.js"),
     include_str!("scripts/page.js"),
 ];
 
 /// A run, and everything that its diagram shows.
 pub(crate) struct Diagram {
     about: RunDescription,
-    trace: Vec<u8>,
-    states: Vec<u8>,
-    sources: Vec<u8>,
+    data: DiagramData,
     /// A list of `StepCode` as JSON, or nothing.
     code: String,
 }
 
+/// What raftlab observed in a run. The page derives no state of its own.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct DiagramData {
+    trace: String,
+    /// Both are empty for a stored trace.
+    states: String,
+    sources: String,
+}
+
+impl DiagramData {
+    pub(crate) fn of_trace(trace: &[u8]) -> DiagramData {
+        DiagramData {
+            trace: String::from_utf8_lossy(trace).into_owned(),
+            states: String::new(),
+            sources: String::new(),
+        }
+    }
+}
+
 /// The statements that a server has run in one step near the failure.
-#[derive(serde::Serialize, serde::Deserialize)]
+#[derive(Serialize, Deserialize)]
 pub(crate) struct StepCode {
     pub(crate) server: usize,
     pub(crate) began: Instant,
@@ -99,6 +119,23 @@ pub(crate) struct DiagramSink {
     trace: TextSink<Vec<u8>>,
     states: StateChangeSink,
     sources: StatementCollector,
+    wants_statements: bool,
+}
+
+impl DiagramSink {
+    /// Returns a sink that is faster, because the page will not show the source line of each event.
+    pub(crate) fn without_statements() -> DiagramSink {
+        DiagramSink { wants_statements: false, ..DiagramSink::default() }
+    }
+
+    pub(crate) fn finish(mut self, listing: &Listing) -> DiagramData {
+        let trace = self.trace.finish().ok().flatten().unwrap_or_default();
+        DiagramData {
+            states: self.states.finish(),
+            sources: self.sources.finish(listing),
+            ..DiagramData::of_trace(&trace)
+        }
+    }
 }
 
 impl Default for DiagramSink {
@@ -107,6 +144,7 @@ impl Default for DiagramSink {
             trace: TextSink::new(Vec::new()),
             states: StateChangeSink::default(),
             sources: StatementCollector::default(),
+            wants_statements: true,
         }
     }
 }
@@ -119,41 +157,31 @@ impl Sink for DiagramSink {
     }
 
     fn wants_statements(&self) -> bool {
-        true
+        self.wants_statements
     }
 }
 
 impl Diagram {
-    /// Creates the diagram of a recorded run. It shows the lines of `listing` behind events, and the `diagnosis` of the failure.
-    pub(crate) fn of_recording(
+    /// Creates the diagram of a run with the `diagnosis` of its outcome.
+    pub(crate) fn of_run(
         result: &RunResult,
         explanation: Option<&Explanation>,
-        replay: &ReplayCommand,
-        mut recording: DiagramSink,
-        listing: &Listing,
         diagnosis: &Diagnosis,
+        replay: &ReplayCommand,
+        data: DiagramData,
     ) -> Diagram {
-        let trace = recording.trace.finish().ok().flatten().unwrap_or_default();
-        let trace = without_finding(&trace);
-        let about = RunDescription::run(result, explanation, diagnosis, replay, &String::from_utf8_lossy(&trace));
-        Diagram {
-            about,
-            trace,
-            states: recording.states.finish(),
-            sources: recording.sources.finish(listing),
-            code: String::new(),
-        }
+        let about = RunDescription::run(result, explanation, diagnosis, replay, &data.trace);
+        Diagram { about, data, code: String::new() }
     }
 
-    /// Creates the diagram of a stored trace. It does not contain the states of the servers.
-    pub(crate) fn of_trace(path: &Path, trace: Vec<u8>) -> Diagram {
-        let about = RunDescription::stored(path, &String::from_utf8_lossy(&trace));
-        Diagram { about, trace: without_finding(&trace), states: Vec::new(), sources: Vec::new(), code: String::new() }
+    /// Creates the diagram of the run that shows a problem. `block` is the full report.
+    pub(crate) fn of_problem(problem: &Problem<'_>, block: &str, replay: &ReplayCommand, data: DiagramData) -> Diagram {
+        Diagram { about: RunDescription::problem(problem, block, replay, &data.trace), data, code: String::new() }
     }
 
-    /// Shows a mistake of this run instead of its outcome. `block` is the full report.
-    pub(crate) fn showing(self, problem: &Problem<'_>, block: &str) -> Diagram {
-        Diagram { about: self.about.showing(problem, block), ..self }
+    /// Creates the diagram of a file of which nothing else is known.
+    pub(crate) fn of_file(path: &Path, data: DiagramData) -> Diagram {
+        Diagram { about: RunDescription::stored(path, &data.trace), data, code: String::new() }
     }
 
     pub(crate) fn with_code(self, steps: &[StepCode]) -> Diagram {
@@ -171,7 +199,7 @@ impl Diagram {
     pub(crate) fn html(&self) -> String {
         let about = serde_json::to_string(&self.about).expect("a description has only text and numbers");
         // Records refer to the ends of lines, so the page must get exactly the text that is parsed.
-        let trace = in_order(&String::from_utf8_lossy(&self.trace)).replace("\r\n", "\n");
+        let trace = in_order(&without_finding(&self.data.trace)).replace("\r\n", "\n");
         fill(
             PAGE,
             &[
@@ -181,18 +209,17 @@ impl Diagram {
                 ("\"ABOUT\"", &in_order(&about).replace('<', "\\u003c")),
                 ("TRACE", &packed(trace.as_bytes())),
                 ("RECORDS", &packed_output(|output| write_records(&trace, output))),
-                ("STATES", &packed(&self.states)),
+                ("STATES", &packed(self.data.states.as_bytes())),
                 ("STEPS", &packed(self.code.as_bytes())),
-                ("SOURCES", &packed(in_order(&String::from_utf8_lossy(&self.sources)).as_bytes())),
+                ("SOURCES", &packed(in_order(&self.data.sources).as_bytes())),
             ],
         )
     }
 }
 
 /// Removes the line for programs, because the description already contains the finding.
-fn without_finding(trace: &[u8]) -> Vec<u8> {
-    let lines = trace.split_inclusive(|byte| *byte == b'\n');
-    lines.filter(|line| !is_finding_line(line)).flatten().copied().collect()
+fn without_finding(trace: &str) -> String {
+    trace.split_inclusive('\n').filter(|line| !is_finding_line(line.as_bytes())).collect()
 }
 
 /// Replaces each placeholder in the template. Does not search the values, which can contain the same words.
@@ -235,13 +262,13 @@ mod tests {
     fn embedded_text_cannot_close_its_element() {
         assert!(!STYLE.contains("</style") && SCRIPTS.iter().all(|script| !script.contains("</script")));
         let hostile = Path::new("</script><script>alert(1)</script>.log");
-        let page = Diagram::of_trace(hostile, Vec::new()).html();
+        let page = Diagram::of_file(hostile, DiagramData::of_trace(b"")).html();
         assert!(page.contains(r"\u003c/script>\u003cscript>alert(1)") && !page.contains("<script>alert(1)"));
     }
 
     #[test]
     fn diagram_name_comes_from_the_trace_path() {
-        let named = |path: &str| Diagram::of_trace(Path::new(path), Vec::new()).name();
+        let named = |path: &str| Diagram::of_file(Path::new(path), DiagramData::of_trace(b"")).name();
         assert_eq!(named("runs/persist1/000226-0x74b0ce914b827734.log"), "persist1-0x74b0ce914b827734");
         assert_eq!(named("my run.log"), "my-run.log");
     }

@@ -78,13 +78,13 @@ impl StatementCollector {
     }
 
     /// Returns the statements as JSON. A stack has the place, the function and the text of its first lines.
-    pub(super) fn finish(&self, listing: &Listing) -> Vec<u8> {
+    pub(super) fn finish(&self, listing: &Listing) -> String {
         let mut stacks = vec![Value::Null; self.stacks.len()];
         for (stack, number) in &self.stacks {
             let lines = stack.iter().filter_map(|place| listing.line_at(place)).take(3);
             stacks[*number] =
                 lines.map(|line| json!([line.location().to_string(), line.function, line.text.trim()])).collect();
         }
-        json!({ "acts": self.acts, "stacks": stacks, "writes": self.writes }).to_string().into_bytes()
+        json!({ "acts": self.acts, "stacks": stacks, "writes": self.writes }).to_string()
     }
 }

@@ -46,13 +46,17 @@ fn finding_in(trace: &str) -> Option<(Instant, &str)> {
     })
 }
 
-/// Finds the failure in a stored trace. Returns it with the lines that its evidence refers to, or none if the trace
-/// contains no failure.
-pub(crate) fn failure_in(trace: &str) -> Option<(Finding, Vec<String>)> {
-    let finding = typed_finding(trace).or_else(|| super::migrate::finding(trace))?;
-    let references = finding.references(finding.at?);
-    let cited = trace.lines().filter(|line| is_cited(line, &references)).take(CITED).map(str::to_owned).collect();
-    Some((finding, cited))
+/// Finds the failure in a stored trace, if it contains one.
+pub(crate) fn failure_in(trace: &str) -> Option<Finding> {
+    typed_finding(trace).or_else(|| super::migrate::finding(trace))
+}
+
+/// Returns the first lines of a trace that the evidence of a finding refers to.
+pub(crate) fn cited_lines(trace: &str, finding: &Finding) -> Vec<String> {
+    let Some(at) = finding.at else { return Vec::new() };
+    let references = finding.references(at);
+    let lines = trace.lines().filter_map(parse::TraceLine::parse).take_while(|line| line.at <= at);
+    lines.filter(|line| is_cited(line, &references)).take(CITED).map(|line| line.whole.to_owned()).collect()
 }
 
 fn typed_finding(trace: &str) -> Option<Finding> {
@@ -62,8 +66,7 @@ fn typed_finding(trace: &str) -> Option<Finding> {
 }
 
 /// Returns whether the evidence refers to the event of this line.
-fn is_cited(line: &str, references: &FactReferences) -> bool {
-    let Some(line) = parse::TraceLine::parse(line) else { return false };
+fn is_cited(line: &parse::TraceLine<'_>, references: &FactReferences) -> bool {
     let Some(server) = line.server else { return false };
     match line.record() {
         LineRecord::Message { number, .. } | LineRecord::Submitted { number, .. }
@@ -102,9 +105,10 @@ mod tests {
         let line = format!("000.400000 TEST finding {}\n", finding_line(&failed, Instant::from_millis(400)));
         let earlier = Finding { at: Some(at), ..failed.clone() };
         let continued = format!("000.400000 TEST finding {}\n", finding_line(&earlier, Instant::from_millis(400)));
-        assert_eq!(failure_in(&continued).map(|(finding, _)| finding), Some(earlier));
+        assert_eq!(failure_in(&continued), Some(earlier));
         assert!(is_finding_line(line.as_bytes()) && !TRACE.lines().any(|line| is_finding_line(line.as_bytes())));
-        let (finding, cited) = failure_in(&format!("{TRACE}{line}")).expect("it failed");
+        let finding = failure_in(&format!("{TRACE}{line}")).expect("it failed");
+        let cited = cited_lines(TRACE, &finding);
         assert_eq!(finding, Finding { at: Some(Instant::from_millis(400)), ..failed });
         let lines: Vec<&str> = TRACE.lines().collect();
         assert_eq!(cited, [lines[0], lines[1], lines[3]]);

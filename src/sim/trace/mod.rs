@@ -68,7 +68,7 @@ pub(crate) use interface_event::{ArgumentValues, FieldValue, InterfaceEventKind,
 pub(crate) use invocation::{
     CounterRequest, Invocation, InvocationResult, ShardAssignment, ShardTransfer, TransferStage,
 };
-pub(crate) use scene::{ClusterState, ServerView, ShownState};
+pub(crate) use scene::{ClusterState, ServerCondition, ServerView, ShownState};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use statement::{AccessKind, BlockedGoroutine, GoroutineWork, WaitKind};
 pub(crate) use statement::{

@@ -180,7 +180,7 @@ impl ServerView {
     }
 
     /// Returns the role of the server in one or two words.
-    fn role(&self) -> &'static str {
+    pub(crate) fn role(&self) -> &'static str {
         let role = self.shown.as_ref().map(|shown| shown.inspection.role);
         match (role, self.reported) {
             (Some(Role::Leader), _) | (None, Some((_, true))) => "leader",
@@ -191,7 +191,7 @@ impl ServerView {
         }
     }
 
-    fn term(&self) -> Option<Term> {
+    pub(crate) fn term(&self) -> Option<Term> {
         let shown = self.shown.as_ref().map(|shown| shown.inspection.current_term);
         shown.or(self.reported.map(|(term, _)| term))
     }

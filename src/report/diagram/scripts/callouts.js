@@ -78,11 +78,10 @@
 
     /** Chooses a place for the text of a point, or none if there is no free one. */
     function measure(frame, point, row, x, boxes) {
-        const { pen, trace, height, left, width } = frame;
+        const { pen, height, left, width } = frame;
         if (point.operation) return undefined;
         pen.font = frame.font(11.5, 500);
-        const text = point.text ?? `${trace.name(point.lane)} ${summary(trace, point)}${effect(frame.page, point)}`;
-        const lines = wrapped(pen, text, WIDTH, 4);
+        const lines = wrapped(pen, raftlab.callout(frame.page, point), WIDTH, 4);
         const wide = Math.max(...lines.map(line => pen.measureText(line).width)) + 24;
         const high = lines.length * LINE + 9;
         const tops = [row.middle - 24 - high, row.middle + 24, row.middle - 32 - 2 * high, row.middle + 32 + high];
@@ -111,6 +110,10 @@
         return onLines.filter(isInside).length + 8 * labels.length + 20 * onPoints.filter(isInside).length;
     }
 
+    /** Returns the text in the box of a point. */
+    raftlab.callout = (page, point) =>
+        point.text ?? `${page.trace.name(point.lane)} ${summary(page.trace, point)}${effect(page, point)}`;
+
     /** Returns what happens at a point. A candidate asks all others at once. */
     function summary(trace, { event, events }) {
         const isRequest = other => trace.kinds[other] === Kind.SENT && trace.calls[other].type === "vote";
@@ -121,8 +124,7 @@
     /** Returns what a server lost at this point, or what it committed if the failure is about that. */
     function effect({ states, trace, failure }, { lane, times }) {
         if (!states || lane >= trace.servers) return "";
-        const time = times.at(-1);
-        const [now, before] = [states.at(lane, time), states.before(lane, time)];
+        const [now, before] = [states.at(lane, Math.max(...times)), states.before(lane, Math.min(...times))];
         const removed = raftlab.removed(now, before);
         if (removed) return `, and removes ${raftlab.entryRange(removed)} of term ${removed.term}`;
         const commits = failure.rule.startsWith("commit") && before && now.commit > before.commit;

@@ -20,14 +20,15 @@
             if (!page.sources.writes.length) return;
             byId("rows").classList.add("has-writes");
             byId("rows").onclick = ({ target }) => this.choose(target.closest("[data-fact]"));
+            byId("rows").onkeydown = ({ key, target }) => {
+                if (key === "Enter" || key === " ") target.click();
+            };
         }
 
-        /** A follower's row also has variables of its leader. */
         choose(fact) {
             if (!fact) return;
-            const row = Number(fact.closest(".server").dataset.server);
-            const { fact: name, leader } = fact.dataset;
-            this.variable = leader ? { name, server: Number(leader), follower: row } : { name, server: row, follower: null };
+            const { fact: name, owner, follower } = fact.dataset;
+            this.variable = { name, server: Number(owner), follower: follower ? Number(follower) : null };
             this.page.redraw();
         }
 
@@ -35,11 +36,13 @@
             const panel = byId("code");
             panel.hidden = !this.variable && !this.steps.length;
             const text = this.variable ? this.writes() : this.statements();
-            if (text === panel.textContent) return;
+            // The reader can scroll the panel, until it has another text or another size.
+            if (text === panel.textContent && panel.clientHeight === this.height) return;
             panel.textContent = text;
+            this.height = panel.clientHeight;
             const rows = text.split("\n");
             const marked = rows.findIndex(row => row.startsWith(">"));
-            panel.scrollTop = panel.scrollHeight * marked / rows.length - panel.clientHeight * 0.8;
+            panel.scrollTop = panel.scrollHeight * (marked + 0.5) / rows.length - this.height * 0.6;
         }
 
         writes() {
@@ -57,17 +60,34 @@
             return [`Writes to ${title}, the last one first`, ...rows].join("\n");
         }
 
+        /** Returns the step in which a server handles the message that arrives in an event, or undefined. */
+        stepAfter(event) {
+            const { trace } = this.page;
+            if (trace.departure(event) < 0) return undefined;
+            const [time, { number }] = [trace.times[event], trace.calls[event]];
+            return this.stepsAt(trace.lanes[event], time).find(({ heard }) => heard === number);
+        }
+
+        stepsAt(server, time) {
+            const own = this.steps.filter(step => step.server === server && step.began <= time && time <= step.at);
+            return own.sort((one, other) => one.at - other.at);
+        }
+
+        /** Returns the step of the selection, or undefined. */
+        step() {
+            const { trace, selected, since, now } = this.page;
+            // One step can end when the next one begins. Only a message belongs to the beginning.
+            const own = this.stepsAt(trace.lanes[selected], now);
+            const number = trace.times[selected] >= since ? trace.calls[selected]?.number : undefined;
+            const isAbout = step => number === (trace.kinds[selected] === Kind.SENT ? step.sent : step.heard);
+            return own.find(isAbout) ?? own.find(({ sent }) => sent === null) ?? own[0];
+        }
+
         statements() {
             const { trace, selected, now } = this.page;
             const server = trace.lanes[selected];
             if (server < 0 || server >= trace.servers) return "Select an event of a server to see its code.";
-            const own = this.steps.filter(step => step.server === server && step.began <= now && now <= step.at);
-            // One step can end when the next one begins. Only a message belongs to the beginning.
-            own.sort((one, other) => one.at - other.at);
-            const number = trace.times[selected] === now ? trace.calls[selected]?.number : undefined;
-            const isAbout = step => number === (trace.kinds[selected] === Kind.SENT ? step.sent : step.heard);
-            const step = own.find(isAbout) ?? own.find(({ sent }) => sent === null) ?? own[0];
-            return step?.text ?? "This page only has the code near the failure. To see this step, add to `raftlab replay`:\n"
+            return this.step()?.text ?? "This page only has the code near the failure. To see this step, add to `raftlab replay`:\n"
                 + `--code ${clock(now)} --server ${server}`;
         }
     }

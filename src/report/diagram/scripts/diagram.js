@@ -166,8 +166,9 @@
 
         click(x, y) {
             const event = y < AXIS ? -1 : this.eventAt(x, y);
-            if (event >= 0) this.page.select(event);
-            else if (x > LEFT) this.page.selectInstant(this.latest.time(x));
+            const { page } = this;
+            if (event >= 0) page.jump(() => page.select(event));
+            else if (x > LEFT) page.jump(() => page.selectInstant(this.latest.time(x)));
         }
 
         hover({ offsetX: x, offsetY: y, buttons }) {

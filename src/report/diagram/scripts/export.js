@@ -27,7 +27,7 @@
         const lanes = [...new Set(trace.lanes)].filter(lane => lane !== TESTER);
         for (const pid of lanes) events.push({ ph: "M", name: "process_name", pid, args: { name: trace.name(pid) } });
         histories.forEach(({ periods }, pid) => periods.forEach(({ from: ts, to, role, term }) =>
-            events.push({ ph: "X", name: `${role}, term ${term}`, cat: "role", pid, tid: 0, ts, dur: to - ts })));
+            events.push({ ph: "X", name: term === null ? role : `${role}, term ${term}`, cat: "role", pid, tid: 0, ts, dur: to - ts })));
         for (const { lane, begin, end, text } of trace.operations) {
             const [ts, last] = [trace.times[begin], end < 0 ? trace.end : trace.times[end]];
             events.push({ ph: "X", name: text, cat: "operation", pid: lane, tid: 0, ts, dur: last - ts });

@@ -11,9 +11,10 @@
     ];
 
     class Failure {
-        constructor(trace, sources, { rule, title, at_us: at, began_us: began, evidence, locations, lines, servers, indices, block }) {
+        constructor(trace, about) {
+            const { rule, at_us: at, began_us: began, evidence, locations, lines, servers, indices } = about;
             /** `indices` are those of log entries that the evidence refers to. */
-            Object.assign(this, { trace, rule, title, evidence, servers, indices, block });
+            Object.assign(this, { trace, about, rule, evidence, servers, indices });
             /** The instants that the evidence names for events that happened a little earlier. */
             this.effects = new Map();
             const cited = lines.map(line => find(trace, line)).filter(event => event >= 0);
@@ -36,11 +37,11 @@
             // A goroutine can have waited in its line long before the call that hangs.
             const isStep = Number.isInteger(first?.at) && (first.wrong || began === null);
             /** The first location with its event, unless its instant is unknown. */
-            this.step = isStep ? this.markStep(first, sources, marked) : null;
+            this.step = isStep ? this.markStep(first, marked) : null;
             /** The event and the instant at which the page opens. */
             this.opening = this.step ?? { event: this.event, at: this.at };
             /** Places in the diagram, numbered in the order of time. */
-            this.points = marked.sort((a, b) => a.times[0] - b.times[0]).map((point, place) => ({ ...point, number: place + 1 }));
+            this.points = marked.sort((a, b) => a.times[0] - b.times[0]).map((point, place) => Object.assign(point, { number: place + 1 }));
             this.events = this.points.flatMap(point => point.events);
             this.flights = new Set(this.points.flatMap(point => flights(trace, point)));
             const ends = [...this.flights].flatMap(flight => [trace.calls[flight].from, trace.calls[flight].to]);
@@ -50,37 +51,45 @@
             this.hasOperations = this.points.some(({ operation }) => operation);
         }
 
-        /** Adds the point of a location to `marked`, if its server is known. Returns the location with its event. */
-        markStep(location, sources, marked) {
-            const { trace } = this;
-            const { at } = location;
-            const lane = this.serverOf(location, sources);
-            const trigger = trace.lanes.lastIndexOf(lane, trace.lastAt(at));
-            if (trigger < 0) return { ...location, event: at === this.at ? this.event : trace.lastAt(at) };
-            let point = marked.find(each => each.lane === lane && each.times.includes(at));
-            if (!point) {
-                const events = eventsAt(trace, trace.times[trigger]).filter(event => trace.lanes[event] === lane);
-                point = { lane, events, times: [at], event: mostTelling(trace, events), isStep: true };
-                marked.push(point);
-            }
-            // A number in the evidence must lead to what the evidence says.
-            if (!this.evidence.some(({ instants }) => instants.includes(at))) point.text = `${location.place}: ${location.says}`;
-            return { ...location, lane, event: point.event };
+        /** Returns the events whose causes are not faded. */
+        effectsToExplain() {
+            const { trace, servers, about } = this;
+            const end = trace.lastAt(this.reported);
+            // If something has not happened, or nobody is named, any server can be to blame.
+            const isOpen = about.is_absence || (!servers.length && !this.hasOperations);
+            const lanes = isOpen ? [...new Set(trace.lanes)] : servers;
+            const last = lanes.filter(lane => lane !== TESTER).map(lane => trace.lanes.lastIndexOf(lane, end));
+            return [...this.events, ...last.filter(event => event >= 0)];
         }
 
-        /** Returns the server that has run a location, or undefined if several or none can have. */
-        serverOf({ at, place }, sources) {
-            const { trace, servers } = this;
-            const active = eventsAt(trace, at).map(event => trace.lanes[event]).filter(lane => lane !== TESTER && lane < CLIENTS);
-            const clues = [sources.serversAt(at, place), active, at === this.reported ? servers : []];
-            const all = [...new Set(clues.find(lanes => lanes.length))];
-            const possible = all.length > 1 ? all.filter(lane => servers.includes(lane)) : all;
-            return possible.length === 1 ? possible[0] : undefined;
+        /** Adds the point of the first location to `marked`, if its server is known. Returns the location with its step. */
+        markStep(location, marked) {
+            const { trace, about, servers } = this;
+            const { at } = location;
+            const [from, to] = about.step_us ?? [at, at];
+            const lane = about.step_server ?? (at === this.reported && servers.length === 1 ? servers[0] : undefined);
+            const trigger = trace.lanes.lastIndexOf(lane, trace.lastAt(at));
+            if (trigger < 0) return { ...location, from: at, events: [], event: at === this.at ? this.event : trace.lastAt(at) };
+
+            const events = eventsOf(trace, lane, from, to);
+            // A step that follows a timer can have no event. The point then only belongs to its instant.
+            const event = events.length ? beginningOf(trace, events) : trigger;
+            let point = marked.find(each => each.lane === lane && !each.operation && each.times.some(time => time >= from && time <= to));
+            // Evidence about a state only names an instant, and the event at that instant can be about anything.
+            const namesEvent = ({ instants, kind, has_call: hasCall }) => instants.includes(point.times[0]) && (kind || hasCall);
+            const isCited = () => this.evidence.some(fact => fact.instants.includes(point.times[0]));
+            const isOwn = !point || !(point.event === event ? isCited() : this.evidence.some(namesEvent));
+            if (!point) marked.push(point = { lane, events: [], times: [] });
+            if (isOwn) Object.assign(point, { event, events: [], isStep: true, text: `${location.place}: ${location.says}` });
+            point.times = [...point.times, at, events.length ? trace.times[point.event] : at];
+            point.events = [...new Set([...point.events, ...events.filter(each => trace.calls[each] === trace.calls[event])])];
+            return { ...location, lane, from, events, event: events.length ? event : point.event, point };
         }
 
         /** Returns the source line that the report names for a selection, or undefined. */
         locationAt(event, time) {
-            if (event === this.step?.event && time === this.step.at) return this.step;
+            const { step } = this;
+            if (time === step?.at && (event === step.event || step.events.includes(event))) return step;
             const isFailure = event === this.event || this.trace.lanes[event] === TESTER;
             if (!isFailure || time !== this.at) return undefined;
             return this.locations.find(({ at }) => [this.reported, this.at, null].includes(at));
@@ -151,6 +160,22 @@
         const events = [];
         for (let event = lowerBound(trace.times, time); trace.times[event] === time; event++) events.push(event);
         return events;
+    }
+
+    /** Returns the events of a server in a period. */
+    function eventsOf(trace, lane, from, to) {
+        const events = [];
+        for (let event = lowerBound(trace.times, from); trace.times[event] <= to; event++) {
+            if (trace.lanes[event] === lane) events.push(event);
+        }
+        return events;
+    }
+
+    /** Returns the event that stands for a step: the reply or the request that it handles, if there is only one. */
+    function beginningOf(trace, events) {
+        const inputs = events.filter(event => trace.departure(event) >= 0);
+        if (inputs.length !== 1) return mostTelling(trace, events);
+        return mostTelling(trace, events.filter(event => trace.calls[event] === trace.calls[inputs[0]]));
     }
 
     function find(trace, line) {
@@ -238,7 +263,7 @@
     function instantButton(text, other, page) {
         const time = micros(text);
         const point = page.failure.pointAt(time, other);
-        const go = () => page.select(point?.event ?? page.trace.lastAt(time));
+        const go = () => page.jump(() => point ? page.select(point.event) : page.selectInstant(time));
         return numbered(point, text, go);
     }
 
@@ -257,7 +282,7 @@
             const fails = trace.times[operation.end] === failure.at;
             const text = `${trace.name(lane)} ${shorten(operation.text)}${fails ? " – does not fit" : ""}`;
             const className = fails ? "step fails" : "step";
-            const properties = { type: "button", className, onclick: () => page.select(event) };
+            const properties = { type: "button", className, onclick: () => page.jump(() => page.select(event)) };
             return element("button", properties, element("i", {}, String(number)), text);
         });
         return [element("li", { className: "order" }, "In the order of their returns: ", ...steps)];
@@ -265,9 +290,8 @@
 
     /** Shows the first source line of the report. */
     function firstLocation(page) {
-        const { locations: [{ wrong, place, function: name, text, says }], step, points } = page.failure;
-        const point = step && points.find(({ lane, times }) => lane === step.lane && times.includes(step.at));
-        const when = step ? [" at ", numbered(point, clock(step.at), () => page.toOpening())] : [];
+        const { locations: [{ wrong, place, function: name, text, says }], step } = page.failure;
+        const when = step ? [" at ", numbered(step.point, clock(step.at), () => page.toOpening())] : [];
         const head = element("b", {}, wrong ? "First wrong step" : "Related line");
         const where = ` in ${place}${name && `, ${name}`}${says && `: ${says}`}`;
         return element("li", { id: "location" }, head, ...when, where, element("code", {}, text));
@@ -279,16 +303,15 @@
     raftlab.showFailure = page => {
         const { failure } = page;
         byId("failure").hidden = false;
-        byId("check-title").textContent = failure.title ?? "";
-        byId("rule-name").textContent = failure.rule;
-        byId("rule-at").textContent = clock(failure.reported);
-        byId("rule-at").onclick = () => page.toFailure();
+        const { headline, why, story, block } = failure.about;
+        byId("headline").textContent = headline;
         const sentences = failure.evidence.map(({ text }) => element("li", {}, ...linked(text.replaceAll("\n", " · "), page)));
+        sentences.unshift(...why.map(text => element("li", { className: "why" }, ...linked(text, page))));
+        if (story) sentences.unshift(element("li", { id: "story" }, story.join("\n")));
         if (failure.locations.length) sentences.unshift(firstLocation(page));
-        if (failure.story) sentences.unshift(element("li", { id: "story" }, failure.story.join("\n")));
         byId("evidence").replaceChildren(...sentences, ...attemptedOrder(page));
-        byId("block").textContent = failure.block;
-        byId("full-report").hidden = !failure.block;
+        byId("block").textContent = block;
+        byId("full-report").hidden = !block;
         byId("full-report").onclick = () => byId("report").showModal();
     };
 

@@ -101,6 +101,12 @@
             return this.hiddenGroups.has(GROUPS.find(({ name }) => name === group).group);
         }
 
+        /** Whether the message that an event sends is drawn. It also belongs to its receiver, if only the sender is hidden. */
+        showsFlight(event) {
+            const { groups, flights } = this.page.trace;
+            return this.shows[event] || (!this.hiddenGroups.has(groups[event]) && !this.hiddenLanes.has(flights.target(event)));
+        }
+
         showsLost() {
             return !this.hiddenGroups.has(Group.LOST);
         }

@@ -21,10 +21,10 @@
         { keys: ["a"], help: "move left", run: page => page.pan(-0.25 * (page.to - page.from)) },
         { keys: ["d"], help: "move right", run: page => page.pan(0.25 * (page.to - page.from)) },
         { keys: ["s"], help: "shorten idle time, or show real time", run: page => page.toggleScale() },
-        { keys: ["w"], help: "whole run", run: page => page.glide(0, page.scale.end) },
+        { keys: ["w"], help: "whole run", run: page => page.jump(() => page.glide(0, page.scale.end)) },
         { keys: ["/"], help: "search", run: () => byId("search").select() },
-        { keys: ["n"], help: "next match", run: page => page.search.go(1) },
-        { keys: ["N"], shown: "Shift N", help: "previous match", run: page => page.search.go(-1) },
+        { keys: ["n", "Enter"], help: "next match", run: page => page.search.go(1) },
+        { keys: ["N", "Shift+Enter"], shown: "Shift N", help: "previous match", run: page => page.search.go(-1) },
         {
             keys: [..."0123456789"], shown: "0–9", help: "show or hide a server",
             run: (page, key) => page.filters.toggleServer(Number(key)),
@@ -46,9 +46,11 @@
 
     function press(page, event) {
         const isTyping = event.target.matches("input") || document.querySelector("dialog[open]");
-        if (isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
+        if (event.key === "Escape") byId("export").open = false;
+        const pressesButton = event.key === "Enter" && event.target.matches("button, summary, [role=button]");
+        if (isTyping || pressesButton || event.ctrlKey || event.metaKey || event.altKey) return;
         const isArrow = event.key.startsWith("Arrow");
-        const run = ACTIONS.get(isArrow && event.shiftKey ? `Shift+${event.key}` : event.key);
+        const run = ACTIONS.get((isArrow || event.key === "Enter") && event.shiftKey ? `Shift+${event.key}` : event.key);
         if (!run) return;
         event.preventDefault();
         run(page, event.key);

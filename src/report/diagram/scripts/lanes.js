@@ -141,7 +141,7 @@
         pen.font = font(10.5, 600);
         const wide = pen.measureText(text).width;
         const place = raftlab.besideNumbers(frame, row, start + 5, wide);
-        if (!hasRaft || place + wide + 3 > start + length) return;
+        if (!hasRaft || term === null || place + wide + 3 > start + length) return;
         pen.fillStyle = ink;
         pen.fillText(text, place, row.middle + 4);
         frame.labels.push({ start: place, top: row.middle - BAND / 2, wide, high: BAND });
@@ -191,7 +191,7 @@
         if (!page.causes) return;
         const start = Math.max(left, x(page.causes.until(server)) + 1);
         if (start >= width) return;
-        pen.globalAlpha = 0.65;
+        pen.globalAlpha = 0.45;
         pen.fillStyle = colours.page;
         pen.fillRect(start, row.middle - BAND / 2 - 1, width - start, BAND + 2);
         pen.globalAlpha = 1;

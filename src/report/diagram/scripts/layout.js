@@ -5,14 +5,12 @@
     /** Height of the time axis. */
     const AXIS = 42;
 
-    /** The least height of a server's row. It leaves room for the arrows between two lanes. */
-    const SERVER = 36;
     /** The least and the greatest height of a client's row. Those that take part in the failure have room for text. */
     const [THIN, CLIENT] = [6, 22];
     /** The least height of all other clients together, if there are many. */
     const CROWD = 48;
 
-    function lanesOf({ shards, histories, filters, folds, failure, clientRows }) {
+    function lanesOf({ shards, histories, filters, folds, failure, clientRows, serverHeight }) {
         // In a sharded service, some numbers belong to no server.
         const exists = server => !shards.isSharded || histories[server].periods.length > 0;
         const servers = [...histories.keys()].filter(server => exists(server) && filters.hasLane(server));
@@ -22,7 +20,7 @@
         const others = shared.size - cited.size;
         const crowd = Math.min(CROWD, others * THIN);
         const start = AXIS + shards.height(folds.shards().length);
-        const least = start + servers.length * SERVER + cited.size * CLIENT + crowd;
+        const least = start + servers.length * serverHeight + cited.size * CLIENT + crowd;
         return { servers, clients, shared, cited, others, crowd, start, least };
     }
 
@@ -41,7 +39,7 @@
         };
         const placed = new Map([...shared].map(row => [row, next(cited.has(row) ? CLIENT : usual)]));
         const rows = new Map(clients.map(([lane, row]) => [lane, placed.get(row)]));
-        const serverHeight = Math.max(SERVER, (height - top) / servers.length);
+        const serverHeight = Math.max(page.serverHeight, (height - top) / servers.length);
         for (const server of servers) rows.set(server, next(serverHeight));
         return rows;
     };

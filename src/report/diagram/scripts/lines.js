@@ -11,7 +11,7 @@
             this.box.addEventListener("scroll", () => this.draw());
             byId("shown-lines").addEventListener("click", ({ target }) => {
                 const row = target.closest("[data-event]");
-                if (row) page.select(Number(row.dataset.event));
+                if (row) page.jump(() => page.select(Number(row.dataset.event)));
             });
         }
 
@@ -56,7 +56,7 @@
             const names = ["row"];
             if (event === page.selected) names.push("selected");
             if (point) names.push("cited");
-            if (page.causes && !page.causes.has(event)) names.push("faded");
+            if (page.causes && !point && !page.causes.has(event)) names.push("faded");
             if (page.trace.groups[event] === Group.OWN) names.push("own");
             return names.join(" ");
         }

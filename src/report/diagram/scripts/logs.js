@@ -19,11 +19,11 @@
     }
 
     /** Returns the log to compare others with: that of the latest leader, or else the most up-to-date one. */
-    function reference(states) {
+    raftlab.referenceLog = states => {
         const leads = ({ role, term }) => role === "leader" ? term : -1;
         const lastTerm = state => termAt(state, state.last) ?? 0;
         return [...states].sort((a, b) => leads(b) - leads(a) || lastTerm(b) - lastTerm(a) || b.last - a.last)[0];
-    }
+    };
 
     /** Chooses the ranges that fit. The first of them can stand for several that are left out. */
     function visible(all, states, room, focus) {
@@ -40,20 +40,17 @@
         return shown;
     }
 
-    /**
-     * Returns the columns that show the logs of these servers, and the log to compare them with. `marked` are indices
-     * that the evidence names.
-     */
+    /** Returns the columns that show the logs of these servers. `marked` are indices that the evidence names. */
     raftlab.columns = (servers, marked, width) => {
         const known = servers.map(({ state }) => state).filter(Boolean);
-        if (!known.length) return { columns: [], leader: undefined };
+        if (!known.length) return [];
         const changed = servers.filter(({ state, before }) => state && before);
         const all = ranges([...known, ...changed.map(({ before }) => before)], marked);
         const isRemoved = index => changed.some(({ state, before }) => wasRemoved(state, before, index));
         const removed = all.map(([first]) => first).filter(isRemoved);
         const columns = visible(all, known, Math.max(3, Math.floor((width - 100) / 30)), removed.length ? removed : marked);
         for (const column of columns) column.isWide = !column.isSummary && removed.includes(column.first);
-        return { columns, leader: reference(known) };
+        return columns;
     };
 
     /** Whether an entry was removed or replaced at the chosen instant. */
@@ -64,7 +61,7 @@
 
     /** Returns the range of entries that a server removed or replaced between two states, or undefined. */
     raftlab.removed = (state, before) => {
-        if (!state || !before) return undefined;
+        if (!state || !before || state.unknown.includes("log")) return undefined;
         const gone = ranges([state, before], []).filter(([first]) => wasRemoved(state, before, first));
         if (!gone.length) return undefined;
         const [first, last] = [gone[0][0], gone.at(-1)[1]];

@@ -8,6 +8,10 @@
     const STUB = 26;
     const MOST_ENDS = 700;
     const EDGE = 8;
+    /** Greatest distance from a lane at which a line to or from a hidden server ends. */
+    const BEYOND = 90;
+    /** Above this number of such lines, their servers are not named. */
+    const MOST_NAMES = 150;
 
     const WIDTHS = { request: 1.5, heartbeat: 0.8, reply: 0.7 };
 
@@ -67,10 +71,37 @@
         return ends.map(toX => lineOf(frame, event, toX)).filter(Boolean);
     }
 
+    /** Returns the row of one end of a flight. A hidden server of the same group gets a place beside the `other` end. */
+    function rowOf({ rows, trace, page: { shards } }, lane, other) {
+        const beside = rows.get(other);
+        const arePeers = lane < trace.servers && other < trace.servers && shards.gids[lane] === shards.gids[other];
+        if (rows.has(lane) || !beside || !arePeers) return rows.get(lane);
+        return { middle: beside.middle + Math.sign(lane - other) * Math.min(BEYOND, beside.height / 2) };
+    }
+
+    /** Returns the name of the hidden server at one end of a line with its place, or undefined. */
+    function hiddenEnd({ rows, trace }, event, [x, y, toX, toY]) {
+        const [sender, receiver] = [trace.lanes[event], trace.flights.target(event)];
+        if (!rows.has(sender)) return [trace.name(sender), x, y + (y < toY ? -3 : 10)];
+        return rows.has(receiver) ? undefined : [trace.name(receiver), toX, toY + (toY < y ? -3 : 10)];
+    }
+
+    function drawNames({ pen, colours, font }, names) {
+        if (names.length > MOST_NAMES) return;
+        Object.assign(pen, { font: font(10), fillStyle: colours.soft });
+        const taken = [];
+        for (const [name, x, y] of names) {
+            if (taken.some(other => Math.abs(other.x - x) < 16 && Math.abs(other.y - y) < 10)) continue;
+            taken.push({ x, y });
+            pen.fillText(name, x - 6, y);
+        }
+    }
+
     function lineOf(frame, event, toX) {
-        const { trace, rows } = frame;
+        const { trace } = frame;
         const { flights } = trace;
-        const [start, end] = [rows.get(trace.lanes[event]), rows.get(flights.target(event))];
+        const [sender, receiver] = [trace.lanes[event], flights.target(event)];
+        const [start, end] = [rowOf(frame, sender, receiver), rowOf(frame, receiver, sender)];
         if (!start || !end || start === end) return undefined;
         const fromX = frame.xOf(event);
         if (toX < frame.left || fromX > frame.width) return undefined;
@@ -110,9 +141,10 @@
         const normal = isQuiet ? 0.3 : clamp(DENSE / (frame.last - frame.first), 0.35, 1);
         const [strokes, cited, last] = [new Strokes(), new Strokes(), new Map()];
         frame.cited = [];
+        const names = [];
         let isComplete = true;
         for (const event of visible(frame)) {
-            if (!page.filters.shows[event] || (trace.flights.wasLost(event) && !page.filters.showsLost())) continue;
+            if (!page.filters.showsFlight(event) || (trace.flights.wasLost(event) && !page.filters.showsLost())) continue;
             const [call, x, isCited] = [trace.calls[event], frame.xOf(event), page.failure?.flights.has(event)];
             const key = (trace.lanes[event] * 4096 + trace.flights.target(event)) * 2 + (call.sent === event ? 1 : 0);
             if (gap && !isCited && x - (last.get(key) ?? -Infinity) < gap) {
@@ -121,6 +153,8 @@
             }
             const lines = linesOf(frame, event);
             if (!lines.length) continue;
+            const name = hiddenEnd(frame, event, lines[0]);
+            if (name) names.push(name);
             if (isCited) {
                 for (const line of lines) cited.add(colours.accent, call.sent === event ? 2.4 : 1.4, 1, line);
                 frame.cited.push(...lines);
@@ -133,6 +167,7 @@
         }
         strokes.draw(frame.pen);
         cited.draw(frame.pen);
+        drawNames(frame, names);
         return isComplete;
     };
 
@@ -140,7 +175,7 @@
     raftlab.flightAt = (frame, x, y) => {
         let [best, nearest] = [-1, 6];
         for (const event of visible(frame)) {
-            const lines = frame.page.filters.shows[event] ? linesOf(frame, event) : [];
+            const lines = frame.page.filters.showsFlight(event) ? linesOf(frame, event) : [];
             const distance = Math.min(...lines.map(line => distanceTo(line, x, y)));
             if (distance < nearest) [best, nearest] = [event, distance];
         }

@@ -5,9 +5,9 @@
     /** Events that are more lines away do not belong to the period. */
     const FAR = 400;
 
-    /** Returns the positions of a period around the chosen instant. */
-    raftlab.periodAround = page => {
-        const { trace, scale, failure, now, filters: { shown } } = page;
+    /** Returns the positions of a period around the chosen instant. It includes the events of a `failure` that are near. */
+    raftlab.periodAround = (page, failure = page.failure) => {
+        const { trace, scale, now, filters: { shown } } = page;
         const lineAt = time => lowerBound(shown, lowerBound(trace.times, time));
         const here = lineAt(now);
         const place = lines => scale.events[shown[clamp(here + lines, 0, shown.length - 1)]] ?? 0;

@@ -4,6 +4,8 @@
 
     const SHORTEST = 20;
     const GLIDE = 180;
+    /** Two lines of variables and a log need this height. Starting with less would cost another drawing. */
+    const USUAL_SERVER = 56;
 
     class Page {
         constructor(about, trace, sources, steps) {
@@ -12,7 +14,7 @@
             this.shards = new raftlab.Shards(trace);
             this.clientRows = raftlab.clientRows(trace);
             this.colours = raftlab.colours();
-            this.failure = about.failure ? new raftlab.Failure(trace, sources, about.failure) : null;
+            this.failure = about.failure ? new raftlab.Failure(trace, about.failure) : null;
             /** What can have caused the failure or a chosen event. Everything else is faded. Null if nothing is. */
             this.causes = null;
             this.states = null;
@@ -21,6 +23,15 @@
             // A run without a failure opens at its first election.
             this.selected = this.failure?.opening.event ?? Math.max(0, trace.kinds.indexOf(Kind.LEADS));
             this.now = this.failure?.opening.at ?? trace.times[this.selected] ?? 0;
+            /** The beginning of the selected step, which ends at `now`. The panel shows the values before and after it. */
+            this.since = this.failure?.step?.from ?? this.now;
+            /** The selection from which the user has moved to other servers. */
+            this.anchor = null;
+            /** The period at which an animation will end. */
+            this.destination = null;
+            /** The height that the variables of a server need. */
+            this.serverHeight = USUAL_SERVER;
+            this.address = new raftlab.Address(this);
             this.scale = new raftlab.RealTime(trace);
             [this.from, this.to] = raftlab.periodAround(this);
             if (raftlab.needsShortTime(this)) {
@@ -33,7 +44,7 @@
             this.lines = new raftlab.Lines(this);
             this.code = new raftlab.Code(this, steps);
             this.search = new raftlab.Search(this);
-            if (this.failure) this.causes = new Causes(trace, this.failure.events);
+            if (this.failure) this.causes = new Causes(trace, this.failure.effectsToExplain());
         }
 
         /** Draws everything before the next frame, or only what depends on the visible period. */
@@ -56,6 +67,10 @@
             this.isStale = false;
             this.servers.draw();
             this.lines.draw();
+            if (this.servers.neededHeight() <= this.serverHeight) return;
+            this.serverHeight = this.servers.neededHeight();
+            this.draw();
+            this.diagram.reveal(this.trace.lanes[this.selected]);
         }
 
         describe() {
@@ -78,6 +93,7 @@
             const length = clamp(to - from, SHORTEST, end + 2 * margin);
             const start = clamp(from, -margin, Math.max(-margin, end + margin - length));
             Object.assign(this, { from: start, to: start + length });
+            this.address.update();
             this.redraw(false);
         }
 
@@ -89,10 +105,16 @@
                 const part = isStill ? 1 : clamp((now - began) / GLIDE, 0, 1);
                 const eased = 1 - (1 - part) ** 3;
                 this.show(start + (from - start) * eased, end + (to - end) * eased);
+                this.destination = part < 1 ? [from, to] : null;
                 if (part < 1) this.gliding = requestAnimationFrame(step);
             };
-            cancelAnimationFrame(this.gliding);
+            this.stopGliding();
             step(began);
+        }
+
+        stopGliding() {
+            cancelAnimationFrame(this.gliding);
+            this.destination = null;
         }
 
         zoom(factor, at = this.middle()) {
@@ -117,41 +139,41 @@
             const lane = this.trace.lanes[this.selected];
             this.folds.reveal(lane);
             this.diagram.reveal(lane);
-            this.choose(time ?? this.trace.times[this.selected]);
+            const [from, to] = this.stepOf(this.selected);
+            if (time === undefined || time === to) this.choose(to, from);
+            else this.choose(time, time);
+        }
+
+        /** Returns the period of an event's step. In Go, computation takes time, so the effects of a message come after it. */
+        stepOf(event) {
+            const { step } = this.failure ?? {};
+            if (step?.events.includes(event)) return [step.from, Math.max(step.at, this.trace.times[event])];
+            const time = this.trace.times[event];
+            return [time, this.code.stepAfter(event)?.at ?? time];
         }
 
         /** Selects an instant, and the last event before it. */
         selectInstant(time) {
-            this.selected = this.trace.lastAt(time);
-            this.choose(clamp(Math.round(time), 0, this.trace.end));
+            const instant = clamp(Math.round(time), 0, this.trace.end);
+            this.selected = this.trace.lastAt(instant);
+            this.choose(instant, instant);
         }
 
-        choose(time) {
-            this.now = time;
+        /** Performs a move that the browser's Back takes back. Small steps and zooming would flood its history. */
+        jump(move) {
+            this.address.jump(move);
+        }
+
+        choose(time, since) {
+            Object.assign(this, { now: time, since, anchor: null });
             const length = this.to - this.from;
             const position = this.scale.of(time);
             const isVisible = position > this.from + length * 0.03 && position < this.to - length * 0.03;
             if (!isVisible) this.glide(position - length / 2, position + length / 2);
             this.lines.reveal();
             this.search.count();
-            this.remember();
+            this.address.update();
             this.redraw();
-        }
-
-        /** Stores the instant in the address. Browsers limit how often this is possible. */
-        remember() {
-            clearTimeout(this.remembering);
-            const address = `#t=${(this.now / 1e6).toFixed(6)}`;
-            this.remembering = setTimeout(() => history.replaceState(null, "", address), 120);
-        }
-
-        /** Selects the instant of the address. Returns whether it names one. */
-        recall() {
-            const seconds = parseFloat(/[#&]t=([\d.]+)/.exec(location.hash)?.[1]);
-            if (Number.isNaN(seconds)) return false;
-            const time = Math.round(seconds * 1e6);
-            if (time !== this.now) this.selectInstant(time);
-            return true;
         }
 
         /** Selects the next event that is shown, or the previous one if `direction` is -1. */
@@ -168,15 +190,18 @@
             this.step(direction, event => this.trace.lanes[event] === lane);
         }
 
-        /** Selects the last event before now on the lane below or above. */
+        /** Selects an event on the lane below or above: the last one before the instant at which these moves began. */
         changeServer(direction) {
-            const { trace } = this;
+            const { trace, filters: { shown } } = this;
+            const anchor = this.anchor ?? { event: this.selected, time: this.now };
             const lanes = [...this.diagram.latest.rows.keys()];
             const place = lanes.indexOf(trace.lanes[this.selected]);
             const lane = lanes[clamp(place + direction, 0, lanes.length - 1)];
-            const isBefore = event => trace.lanes[event] === lane && trace.times[event] <= this.now;
-            const event = this.filters.shown.findLast(isBefore);
-            if (event !== undefined) this.select(event);
+            const isOnLane = event => trace.lanes[event] === lane;
+            const event = shown.findLast(each => isOnLane(each) && trace.times[each] <= anchor.time) ?? shown.find(isOnLane);
+            if (isOnLane(anchor.event)) this.select(anchor.event, anchor.time);
+            else if (event !== undefined) this.select(event);
+            this.anchor = anchor;
         }
 
         /** Selects the next stage of the selected message, or the previous one. */
@@ -193,7 +218,7 @@
 
         toggleCauses() {
             if (this.causes) this.causes = null;
-            else this.causes = new Causes(this.trace, this.failure?.events ?? [this.selected]);
+            else this.causes = new Causes(this.trace, this.failure?.effectsToExplain() ?? [this.selected]);
             this.redraw();
         }
 
@@ -206,8 +231,10 @@
         }
 
         goTo({ event, at }) {
-            this.select(event, at);
-            this.glide(...raftlab.periodAround(this));
+            this.jump(() => {
+                this.select(event, at);
+                this.glide(...raftlab.periodAround(this));
+            });
         }
 
         filtered() {
@@ -222,7 +249,7 @@
 
         /** Shortens idle time, or shows real time. The same period stays visible. */
         rescale(isReal) {
-            cancelAnimationFrame(this.gliding);
+            this.stopGliding();
             // The margins around the run have other units in the other scale.
             const kept = time => isReal === this.scale.isReal ? time : clamp(time, 0, this.trace.end);
             const period = [this.from, this.to].map(position => kept(this.scale.time(position)));
@@ -256,18 +283,20 @@
             byId("scale").onclick = () => this.toggleScale();
             byId("theme").onclick = () => this.toggleTheme();
             byId("help").onclick = () => byId("keys").showModal();
-            addEventListener("hashchange", () => this.recall());
             matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.recolour());
             // Drawing at once avoids a stretched picture.
-            new ResizeObserver(() => byId("stage").clientWidth > 0 && this.draw()).observe(byId("stage"));
+            new ResizeObserver(() => {
+                const [{ clientWidth, clientHeight }, drawn] = [byId("diagram"), this.diagram.latest];
+                if (clientWidth > 0 && (clientWidth !== drawn?.width || clientHeight !== drawn?.height)) this.draw();
+            }).observe(byId("stage"));
         }
     }
 
-    function introduce({ test, title, seed, outcome, command }) {
-        document.title = [test, seed, outcome].filter(Boolean).join(" ");
+    function introduce({ test, title, seed, verdict, command }) {
+        document.title = [test, seed, verdict.words].filter(Boolean).join(" ");
         byId("test").textContent = test;
-        byId("outcome").textContent = outcome;
-        byId("outcome").className = outcome === "passed" ? "passed" : "failed";
+        byId("outcome").textContent = verdict.words;
+        byId("outcome").className = verdict.kind;
         byId("about-run").textContent = [title, seed && `seed ${seed}`].filter(Boolean).join(" · ");
         byId("command").textContent = command ?? "";
     }
@@ -291,12 +320,14 @@
         const about = JSON.parse(byId("about").textContent);
         introduce(about);
         const [text, records, sources, steps] = await Promise.all(["trace", "records", "sources", "steps"].map(raftlab.embedded));
+        // The browser unpacks the states while the page draws its first view.
+        const states = raftlab.embedded("states");
         await hasRoom();
         const page = new Page(about, new Trace(text, JSON.parse(records)), new raftlab.Sources(sources), steps);
         raftlab.page = page;
         if (page.failure) raftlab.showFailure(page);
         page.listen();
-        page.recall();
+        page.address.recall();
         // The first drawing decides how much room the lines have.
         page.draw();
         page.lines.reveal();
@@ -305,9 +336,10 @@
         raftlab.firstView = performance.now();
         // The states take longer, so the diagram appears before them.
         await new Promise(resolve => setTimeout(resolve));
-        page.states = raftlab.states(page.trace, await raftlab.embedded("states"));
+        page.states = new raftlab.States(page.trace.servers, await states);
         page.histories = raftlab.histories(page.trace, page.states);
         page.draw();
+        page.lines.reveal();
         raftlab.ready = true;
     }
 

@@ -28,31 +28,23 @@
             return this.writes.filter(write => write.at <= until && isWanted(write));
         }
 
-        actsAt(time) {
-            return this.acts.slice(lowerBound(this.times, time), lowerBound(this.times, time + 1));
-        }
-
-        /** Returns the servers that act at an instant. If some do so at `place`, returns only these. */
-        serversAt(time, place) {
-            const acts = this.actsAt(time);
-            const there = acts.filter(act => this.stacks[act[4]].some(([own]) => own === place));
-            return (there.length ? there : acts).map(([, server]) => server);
-        }
-
-        /** Returns the lines behind an event: the statement, and its callers. */
-        of(trace, event) {
-            const acts = this.actsAt(trace.times[event]).filter(([, server]) => server === trace.lanes[event]);
+        /** Returns the lines behind an event, whose step ends at `until`: the statement, and its callers. */
+        of(trace, event, until) {
+            const [first, end] = [trace.times[event], until + 1].map(time => lowerBound(this.times, time));
+            const acts = this.acts.slice(first, end).filter(([, server]) => server === trace.lanes[event]);
             const fits = effect => ([, , kind, call]) => kind === effect && (!call || call === trace.calls[event]?.number);
             const act = (EFFECTS[trace.kinds[event]] ?? []).map(effect => acts.find(fits(effect))).find(Boolean);
             return act ? this.stacks[act[4]] : [];
         }
 
-        draw({ trace, selected, now, failure }) {
+        draw({ trace, selected, since, now, failure, code }) {
             const own = failure?.locationAt(selected, now);
-            const [first, ...callers] = own ? [[own.place, own.function, own.text]] : this.of(trace, selected);
+            const until = trace.times[selected] >= since ? now : trace.times[selected];
+            const [first, ...callers] = own ? [[own.place, own.function, own.text]] : this.of(trace, selected, until);
             byId("statement").hidden = !this.acts.length && !failure?.locations.length;
             const soft = text => element("span", { className: "soft" }, text);
-            if (!first) return byId("statement").replaceChildren(soft("No statement is known for this event."));
+            const nothing = code.step() ? "The code of this step is below." : "No statement is known for this event.";
+            if (!first) return byId("statement").replaceChildren(soft(nothing));
             const [place, name, text] = first;
             const from = callers.map(([at, caller]) => `from ${caller}, ${at}`).join(" · ");
             byId("statement").replaceChildren(soft(name ? `${place}, in ${name}` : place), element("code", {}, text), soft(own?.says ?? from));
