@@ -2,7 +2,7 @@
 # Fetches what the checks need beside Rust and a C compiler, and adds it to the environment.
 #
 # Usage: source ci/checks/tools.sh
-# Go, nextest and Python's packages go to a cache folder. Missing programs come from the system's packages, if it has apt.
+# Go, nextest, Playwright and Python's packages go to a cache folder. Missing programs come from the system's packages, if it has apt.
 
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools
 mkdir -p "$tools"
@@ -16,7 +16,7 @@ skip() {
 }
 
 missing=()
-for program in curl git jq parallel shellcheck unzip zstd; do
+for program in curl git jq npm parallel shellcheck unzip zstd; do
     has $program || missing+=("$program")
 done
 python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
@@ -40,6 +40,12 @@ if [ ! -x "$tools/python/bin/ruff" ]; then
         skip "the checks that need Python"
 fi
 PATH=$tools/python/bin:$PATH
+
+# The tests of the pages use the installed Chromium, so Playwright downloads no browser.
+if [ ! -d "$tools/playwright/node_modules/playwright-core" ]; then
+    npm install --silent --prefix "$tools/playwright" playwright-core@1.56 || skip "the tests that use pages"
+fi
+export NODE_PATH=$tools/playwright/node_modules
 
 # This fails if nextest is missing, or older than .config/nextest.toml demands. Cargo needs minutes to compile it.
 PATH=$tools/nextest/bin:$PATH

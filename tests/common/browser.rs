@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use serde_json::Value;
+
 use super::run;
 
 /// Browsers that can run without a window.
@@ -31,4 +33,21 @@ pub(crate) fn load(browser: &Path, page: &Path, options: &[&str]) -> (String, Ve
     let ended = run(command);
     let console = ended.stderr.lines().filter(|line| line.contains(":CONSOLE")).map(str::to_owned).collect();
     (String::from_utf8(ended.stdout).expect("pages are text"), console)
+}
+
+/// Lets a script of `tests/browser` use a page through Playwright. Returns what it found, or none if a tool is missing.
+#[track_caller]
+pub(crate) fn drive(script: &str, page: &Path) -> Option<Value> {
+    let browser = browser()?;
+    let has_driver = Command::new("node").args(["--eval", "require.resolve('playwright-core')"]).output();
+    if !has_driver.is_ok_and(|output| output.status.success()) {
+        super::skip("Node.js does not find playwright-core; `source ci/checks/tools.sh` installs both");
+        return None;
+    }
+    let mut command = Command::new("node");
+    command.arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/browser").join(script));
+    command.arg(browser).arg(format!("file://{}", page.display()));
+    let ended = run(command);
+    ended.says(0, &[]);
+    Some(serde_json::from_slice(&ended.stdout).expect("the script prints JSON"))
 }

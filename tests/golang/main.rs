@@ -10,6 +10,7 @@ mod concurrency;
 mod course_verdicts;
 mod coverage;
 mod designs;
+mod diagram;
 mod duties;
 mod earlier_problems;
 mod early_verdicts;
@@ -49,7 +50,6 @@ mod working_directory;
 
 use std::path::{Path, PathBuf};
 
-use common::diagram::opens_at_the_failure;
 use common::{Bench, Ended};
 use serde_json::Value;
 
@@ -625,21 +625,6 @@ fn unsaved_vote_is_found_below_a_service() {
     let solution = Solution::new().with_services().with_bug(&patch);
     let failure = failure(&solution, "4A/kv-basic");
     assert_eq!(failure["rule"], "durable before visible", "{failure}");
-}
-
-#[test]
-fn diagram_opens_at_the_failure() {
-    let patch = std::fs::read_to_string(reference().join("bugs/vote-not-saved.patch")).expect("it is there");
-    let solution = Solution::new().with_bug(&patch);
-    let granted = "reply.VoteGranted = true";
-    let solution = solution.with("raft/election.go", granted, &format!("{granted}\nmark := `<i` + `>`\n_ = mark"));
-    let drawn = solution.run(&["view", "3C/persist1", "--iteration", "1", "--out", "page.html"]);
-    let found = opens_at_the_failure(&solution.0, &drawn, "durable before visible", "a crash would lose the rest");
-    let Some(found) = found else { return };
-    assert!(["location", "statement"].iter().all(|part| found[part].to_string().contains(".go:")), "{found}");
-    let has = |part: &str, text: &str| found[part].as_str().is_some_and(|own| own.contains(text));
-    assert!(has("code", "if rf.mayVote(args) {") && has("code", "mark = \"<i>\""), "{found}");
-    assert!(has("writes", "0 -> 1  raft/") && has("writes", "after RequestVote, sent in term 1"), "{found}");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::fs::{self, File};
 use std::io::Write as _;
 
-use crate::common::browser::{browser, load};
+use crate::common::browser::{browser, drive, load};
 use crate::common::{self, Ended, fixture};
 use crate::school::School;
 
@@ -133,6 +133,9 @@ fn page_shows_the_class_and_its_links_work() {
         "runs passed<",
     ];
     assert!(order.map(place).is_sorted() && console.is_empty(), "{console:?}");
+    let Some(found) = drive("feedback.js", &school.bench.path("grades/roerick/feedback.html")) else { return };
+    assert_eq!([&found["hasMoved"], &found["hasReturned"], &found["hasStates"]], [true; 3], "{found}");
+    assert!(page.contains("<td>mean</td><td class=\"number\">") && !page.contains(".md\""), "{page}");
     let diagram = files
         .iter()
         .find(|file| file.ends_with(".html") && !file.ends_with("feedback.html"))

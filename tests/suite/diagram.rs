@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::common::Bench;
 use crate::common::browser::{browser, load};
-use crate::common::diagram::{opens_at_the_failure, used};
+use crate::common::diagram::{opens_at_the_failure, report_has_the_states_of_replay, used};
 
 const TEST: &str = "2A/initial-election";
 
@@ -105,6 +105,27 @@ mod page {
             let Some(found) = used(&bench, "page.html") else { return };
             assert_eq!(found["rule"], "durable acknowledgements", "{found}");
             assert_eq!((&found["hasStates"], &found["broken"]), (&json!(has_states), &json!([])), "{found}");
+            assert_eq!(found["variables"] == 0, !has_states, "a trace does not tell the state: {found}");
+            assert_eq!(
+                found["source"].as_str().is_some_and(|text| text.starts_with("unknown")),
+                !has_states,
+                "{found}"
+            );
+        }
+    }
+
+    #[test]
+    #[ignore = "needs a browser"]
+    fn of_a_report_has_the_states_of_replay() {
+        for (impostor, test) in [
+            ("votes-twice", TEST),
+            ("commits-at-once", "2B/basic-agree"),
+            ("restamps-log", "2C/persist1"),
+            ("forgets-log", "2C/persist1"),
+            ("spoils-snapshots", "2D/snapshot-install"),
+        ] {
+            let bench = Bench::impostor(impostor);
+            report_has_the_states_of_replay(&bench, &|arguments| bench.run(arguments), test);
         }
     }
 
@@ -210,14 +231,14 @@ mod command {
         assert!(first == second);
     }
 
-    /// The page contains everything up to the endless step.
+    /// The page contains everything up to the never yields.
     #[test]
     fn draws_a_run_that_never_ends() {
         let bench = Bench::impostor("never-yields");
         let many = ["view", "2A/many-elections", "--iteration", "1", "--stuck-after", "1s", "--out", "page.html"];
         bench.run(&many).says(0, &["error: the code runs or blocks without end"]);
         let page = fs::read_to_string(bench.path("page.html")).expect("the page was written");
-        assert!(page.contains("\"outcome\":\"stuck\"") && page.contains("\"servers\":7"), "{page}");
+        assert!(page.contains("\"rule\":\"never yields\"") && page.contains("\"servers\":7"), "{page}");
     }
 
     #[test]
@@ -238,10 +259,16 @@ mod command {
         bench.run(&["test", TEST, "-n", "2", "--out", "out", "--html", "last night.html"]).says(1, &[]);
         let report = fs::read_to_string(bench.path("last night.html")).expect("the report was written");
         let link = report.split("<a href=\"").nth(1).and_then(|rest| rest.split('"').next()).expect("it has a link");
-        assert!(link.starts_with("last%20night-diagrams/initial-election-0x"), "{link}");
+        assert!(link.starts_with("last%20night-diagrams/2A-initial-election-0x"), "{link}");
         let Some(found) = used(&bench, &link.replace("%20", " ")) else { return };
         assert_eq!((&found["rule"], &found["broken"]), (&json!("one leader"), &json!([])), "{found}");
-        assert!(found["title"].as_str().is_some_and(|title| title.split(' ').count() > 2), "{found}");
+        assert_eq!(found["headline"], "there was not exactly one leader", "{found}");
+        assert_eq!((&found["verdict"], &found["hasStates"]), (&json!("failed its test"), &json!(true)), "{found}");
+
+        // `raftlab report` runs nothing.
+        bench.run(&["report", "out", "--html", "last night.html"]).says(0, &[]);
+        let Some(found) = used(&bench, &link.replace("%20", " ")) else { return };
+        assert_eq!((&found["hasStates"], &found["variables"]), (&json!(false), &json!(0)), "{found}");
     }
 
     #[test]
