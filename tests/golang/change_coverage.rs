@@ -56,8 +56,9 @@ fn pass_says_which_changed_code_no_run_has_reached() {
     let branch = "if rf.currentTerm < 0 {\n\t\trf.persist()\n\t\trf.restartTimer()\n\t}";
     let solution = solution.beginning("raft/election.go", "campaign()", branch);
     let ended = solution.line("gate 3A/initial-election -n 2 --against HEAD");
-    let says =
-        ["2 functions: campaign, InstallSnapshot. 2 of 2 runs executed them, but no run reached raft/election.go:"];
+    let says = [
+        "2 functions: campaign, InstallSnapshot. 2 of 2 runs executed some of them, but no run reached raft/election.go:",
+    ];
     assert_sentences(&ended, 0, &says);
     let places = regex::Regex::new(r"raft/election.go:\d+-\d+,\s+InstallSnapshot\.").unwrap();
     assert!(places.is_match(&ended.stderr), "{}", ended.stderr);

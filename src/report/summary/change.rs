@@ -76,7 +76,10 @@ pub(super) fn of_pass(reach: &ChangeCoverage, are_identical: bool) -> Option<Str
         }
         let gaps = if missed.is_empty() { String::new() } else { format!(", but no run reached {}", listed(missed)) };
         let runs = count(reach.measured_runs, if reach.is_sample { "sampled run" } else { "run" });
-        sentences.push(format!("{} of {runs} executed {them}{gaps}.", reach.executing_runs));
+        // A function without a run contradicts "them".
+        let what =
+            if functions.iter().any(|function| has_run(function) == Some(false)) { "some of them" } else { them };
+        sentences.push(format!("{} of {runs} executed {what}{gaps}.", reach.executing_runs));
         let unknown = Vec::from_iter(functions.iter().flat_map(|function| unknown_places(function, &reach.all)));
         if !unknown.is_empty() {
             sentences.push(format!("It is unknown whether any run reached {}.", listed(unknown)));
