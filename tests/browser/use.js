@@ -119,7 +119,9 @@ async function move(tab, works, opening) {
         return trace.lanes[selected] === wanted && (raftlab.page.since === trace.times[selected] || diagram.latest.xOf(selected) === x);
     }, [lane, position.x]);
 
-    const line = tab.locator(".row:not(.selected)[data-event]").nth(3);
+    // The first rows can be scrolled out of sight.
+    const lines = tab.locator(".row:not(.selected)[data-event]");
+    const line = lines.nth(Math.min(3, await lines.count() - 1));
     const event = Number(await line.getAttribute("data-event"));
     await tab.click(`.row[data-event="${event}"]`);
     await settled(tab);

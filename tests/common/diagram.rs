@@ -61,9 +61,14 @@ fn assert_same_state(row: &str, server: &Value) {
     let list = |name: &str| Vec::from_iter(server[name].as_array().into_iter().flatten().map(text));
     let role = match field("role") {
         "crashed" => "down",
-        "follower or candidate" => "follower",
+        "follower or candidate" => "no leader",
         role => role,
     };
+    if field("commit") == "unknown" {
+        let expected = format!(" {role} T{} applied {} ", field("term"), field("applied"));
+        assert!(words.ends_with(&expected), "`{words}` should only have `{expected}`; the page shows {server}");
+        return;
+    }
     let mut log = Vec::new();
     if server["base"][0] != 0 {
         log.push(format!("snapshot through {}/T{}", server["base"][0], server["base"][1]));

@@ -122,6 +122,7 @@ mod page {
             ("commits-at-once", "2B/basic-agree"),
             ("restamps-log", "2C/persist1"),
             ("forgets-log", "2C/persist1"),
+            ("forgets-everything", "2C/persist1"),
             ("spoils-snapshots", "2D/snapshot-install"),
         ] {
             let bench = Bench::impostor(impostor);

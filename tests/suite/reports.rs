@@ -301,7 +301,7 @@ fn omitted_failures_are_counted() {
     assert!(text.contains("\n### Failures (10 of 12 shown)\n"), "{text}");
     assert_eq!(text.matches("VIOLATED").count(), 10);
     let text = report(&bench, "--html");
-    assert!(text.contains("In 12 of 12 runs"), "{text}");
+    assert!(text.contains("It occurred in 12 of 12 runs"), "{text}");
     assert!(text.find("<h3>1. ").is_some_and(|first| Some(first) < text.find("course tests: ")), "{text}");
     let text = report(&bench, "--junit");
     let document = roxmltree::Document::parse(&text).expect("it is XML");
@@ -647,11 +647,7 @@ mod html {
         let picture = fs::read(bench.path("page.png")).expect("it was drawn");
         assert!(picture.starts_with(b"\x89PNG") && picture.len() > 20_000, "an empty page is smaller");
         assert!(dom.contains("<p class=\"state failed\">2 runs: 0 passed, 2 failed"), "{dom}");
-        assert_eq!(
-            dom.matches(". a run ended with “]]&gt; &lt;script&gt;").count(),
-            1,
-            "both runs have the same mistake: {dom}"
-        );
+        assert_eq!(dom.matches(". ]]&gt; &lt;script&gt;").count(), 1, "both runs have the same mistake: {dom}");
         assert_eq!(dom.matches("<svg ").count(), 3, "there was no election");
         assert!(dom.contains("&lt;script&gt;alert(1)&lt;/script&gt;") && !dom.contains("<script"), "{dom}");
         assert!(dom.contains("<th scope=\"row\">2A/initial-election</th><td>0/2</td>"), "{dom}");
