@@ -84,6 +84,7 @@ impl DiagramFact {
         let FactReferences { instants, indices, calls, .. } = FactReferences::in_facts([fact]);
         let kind = match fact {
             Fact::Applied { .. } | Fact::AppliedIndex { .. } | Fact::AppliedOutOfOrder { .. } => Some("APPLIED"),
+            Fact::Vote { voter, candidate, .. } if voter.server != *candidate => Some("ANSWERED"),
             _ => fact.is_about_snapshot().then_some("SNAPSHOT"),
         };
         DiagramFact {
