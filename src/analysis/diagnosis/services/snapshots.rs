@@ -6,6 +6,7 @@ use crate::analysis::diagnosis::stored::Diagnosis;
 use crate::lang::source::SourceLine;
 use crate::runner::ReplicaDifference;
 use crate::sim::base::{Instant, OrderBy as _, ServerId, SourceLocation};
+use crate::sim::trace::GoroutineWork;
 
 /// The names under which a service can ask for the size of Raft's state, and its limit in the skeletons.
 const SIZES: [&str; 5] = ["RaftStateSize", "PersistBytes", "maxraftstate", "state_len", "max_raft_state"];
@@ -30,8 +31,14 @@ impl<'a> StepLocator<'a> {
         let (settled, through, decoder) = difference.after_snapshot()?;
         let Some(decoder) = decoder.first() else {
             if self.service?.paths.installed.contains(&(settled.server, through)) {
-                return self
-                    .at_taker(settled.at, &format!("the service took the snapshot through index {through} from Raft"));
+                // No decoder has run, so the last condition has skipped it.
+                let path = self.path_of(settled.server, GoroutineWork::Entry(through));
+                let says = format!(
+                    "this was the last condition for the snapshot through index {through}, which the service never decoded"
+                );
+                let took = format!("the service took the snapshot through index {through} from Raft");
+                let condition = self.at_last(&path, SourceLine::compares, settled.at, &says);
+                return condition.or_else(|| self.at_taker(settled.at, &took));
             }
             let (_, writer) = difference.sides.iter().find(|(_, change)| change.is_some())?;
             let says =
