@@ -208,6 +208,10 @@ impl<'a> FindingDescription<'a> {
         if self.diagnosis.search == SearchEnd::OtherRun {
             return Some("the cause is unknown, because the run was different when it was repeated".to_owned());
         }
+        // The account says all that is known.
+        if locations.is_empty() && !self.diagnosis.account.is_empty() {
+            return None;
+        }
         let lines =
             if locations.is_empty() { "" } else { "; the code above was involved in the failure, but may be correct" };
         Some(format!("the cause is unknown{lines}"))
@@ -289,7 +293,8 @@ impl<'a> FindingDescription<'a> {
             Fact::NoticedBy { .. } => detail == DetailLevel::Full,
             _ => detail != DetailLevel::Short || !is_said(fact) && fact.text(terms) != headline,
         };
-        let (notes, facts): (Vec<&Fact>, Vec<&Fact>) = self.finding.evidence.iter().partition(|fact| fact.is_note());
+        let (notes, facts): (Vec<&Fact>, Vec<&Fact>) =
+            self.diagnosis.shown_facts(self.finding).partition(|fact| fact.is_note());
         let text = Vec::from_iter(facts.into_iter().filter(is_shown).map(|fact| fact.text(terms))).join("\n");
         let most = if detail == DetailLevel::Short { EVIDENCE } else { usize::MAX };
         for (place, line) in text.lines().take(most).enumerate() {

@@ -49,6 +49,7 @@ pub(crate) use run::enforcer::RuleSettings;
 pub(crate) use run::execute::{FinalState, run_once, run_recorded, run_until};
 pub(crate) use run::finding_line::{CITED, cited_lines, failure_in, is_finding_line};
 pub(crate) use run::goroutines::stalling;
+pub(crate) use run::links::consequences;
 pub(crate) use run::outcome::{Finding, NOT_WRITTEN, RunOutcome};
 pub(crate) use run::panics::with_backtraces;
 pub(crate) use run::run_result::{Run, StepTimeout};

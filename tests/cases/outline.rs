@@ -56,6 +56,9 @@ fn of_problem(problem: &Value) -> String {
     for (fact, sentence) in list(&problem["facts"]).iter().zip(list(&problem["evidence"])) {
         writeln!(outline, "  fact: {} ({})", text(&fact["kind"]), values(text(sentence))).unwrap();
     }
+    for (fact, sentence) in list(&problem["account"]).iter().zip(list(&problem["account_sentences"])) {
+        writeln!(outline, "  account: {} ({})", text(&fact["kind"]), values(text(sentence))).unwrap();
+    }
     outline
 }
 
@@ -67,6 +70,7 @@ pub(crate) fn sentences(summary: &Value) -> Vec<String> {
         all.extend(list(&problem["locations"]).iter().map(|location| &location["says"]));
         all.extend(list(&problem["notes"]));
         all.extend(list(&problem["evidence"]));
+        all.extend(list(&problem["account_sentences"]));
     }
     // A list of values has another length in each run.
     let values = Regex::new(&format!(r"({VALUE})(,? ({VALUE}))*")).unwrap();

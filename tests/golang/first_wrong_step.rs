@@ -70,3 +70,11 @@ fn report_names_the_first_wrong_step_or_the_missing_link() {
         assert!(problem.to_string().contains(words), "{problem:#}");
     }
 }
+
+#[test]
+fn election_that_was_decided_before_a_heartbeat_is_not_blamed_on_its_handler() {
+    let solution = super::pass_evidence::only_raft(include_str!("late_election.go.txt"));
+    let ended = solution.line("test 3A/re-election -n 10 -j 1 --traces none --message-format json");
+    ended.says(1, &["a leader that is replaced without a fault"]);
+    assert_eq!(ended.json_of("summary")[0]["problems"][0]["locations"][0]["function"], "tick", "{}", ended.stderr);
+}

@@ -1,6 +1,7 @@
 //! Solutions in Go, played without changes to their files. The tests need `go`, and raftlab with the feature `go`.
 #![cfg(feature = "go")]
 
+mod accounts;
 mod adapters;
 mod cached_results;
 mod change_coverage;

@@ -100,6 +100,17 @@ fn waiting_with_the_lock_hides_no_wrong_commit() {
     }
 }
 
+/// Returns a solution of 2026 whose only code is this Raft.
+pub(super) fn only_raft(source: &str) -> Solution {
+    let solution = of_2026();
+    for package in ["kvraft1", "shardkv1", "raft1"] {
+        std::fs::remove_dir_all(solution.0.path("src").join(package)).unwrap();
+    }
+    std::fs::create_dir(solution.0.path("src/raft1")).unwrap();
+    solution.0.write("src/raft1/raft.go", source);
+    solution
+}
+
 #[test]
 fn heartbeats_of_part_a_are_counted_whatever_their_request_looks_like() {
     let shapes = [
@@ -109,13 +120,7 @@ fn heartbeats_of_part_a_are_counted_whatever_their_request_looks_like() {
         ("Entries []string\nPrevLogIndex int", ""),
     ];
     for (fields, values) in shapes {
-        let solution = of_2026();
-        for package in ["kvraft1", "shardkv1", "raft1"] {
-            std::fs::remove_dir_all(solution.0.path("src").join(package)).unwrap();
-        }
-        std::fs::create_dir(solution.0.path("src/raft1")).unwrap();
-        solution.0.write("src/raft1/raft.go", include_str!("part_a.go.txt"));
-        let solution = solution.with("raft1/raft.go", "Entries  []LogEntry", fields);
+        let solution = only_raft(include_str!("part_a.go.txt")).with("raft1/raft.go", "Entries  []LogEntry", fields);
         let solution = solution.with("raft1/raft.go", "AppendEntriesArgs{", &format!("AppendEntriesArgs{{{values}"));
         solution.line(&format!("test {ONE_RUN} --verdict-only")).says(1, &["heartbeats per second: at worst 14"]);
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::cause::causes;
-use super::chain::ProgressChain;
+use super::chain::{ProgressChain, SEVERAL_FLAWS};
 use super::explainer::StepLocator;
 use super::hints::mistake_of_rule;
 use super::loss::{has_reached, losses_before};
@@ -13,6 +13,7 @@ use super::named::is_race_in_encoder;
 use super::panic::PanicContext;
 use super::replay::{ReplayResult, StepsBeforeFinding};
 use super::services::ServiceReplay;
+use super::standstill::{Wait, before_wait, wait_after};
 use super::unwritten::lacks_timer;
 use super::words::field_name;
 use super::wrong_step::WrongStep;
@@ -97,6 +98,10 @@ impl Diagnoser<'_> {
         gives_up: &dyn Fn() -> bool,
     ) -> Vec<Diagnosis> {
         let (mut own, digest) = self.in_this_program(test, seed, run, findings, gives_up);
+        // A warning that already has a line is not worth the seconds that the copy needs to compile.
+        if run.outcome.passed() && own.iter().all(|diagnosis| !diagnosis.locations.is_empty()) {
+            return own;
+        }
         // The statements of a library are not in the crate of its adapter.
         let Some(probed) = self.probed.filter(|_| digest.is_some() && run.profile.has_course_interface) else {
             return own;
@@ -127,8 +132,13 @@ impl Diagnoser<'_> {
     ) -> ReplayDiagnoses {
         let shortened: Vec<Finding> = findings.iter().map(|finding| at_start_of_hang(finding)).collect();
         let findings: Vec<&Finding> = shortened.iter().collect();
-        let wanted: Vec<&Finding> =
+        let mut wanted: Vec<&Finding> =
             findings.iter().copied().filter(|finding| self.needs_replay(finding, test, run)).collect();
+        for wait in findings.iter().filter_map(|finding| wait_after(finding, test, run)) {
+            if !wanted.contains(&wait) && self.needs_replay(wait, test, run) {
+                wanted.push(wait);
+            }
+        }
         let replayed = if wanted.is_empty() {
             Ok(ReplayResult::default())
         } else {
@@ -142,6 +152,8 @@ impl Diagnoser<'_> {
                     self.unwritten(LabPiece::Elections, Diagnosis::UNKNOWN)
                 }
                 (None, _) => self.without_replay(finding, test),
+                // Without sources, the replay only gives the account.
+                (Some(_), Ok(_)) if !self.has_sources() => self.without_replay(finding, test),
                 (Some(place), Ok(ReplayResult { histories, service, .. })) => {
                     let diagnosis = self.read(finding, test, &histories[place], service.as_ref());
                     match self.missing_piece(finding, test, run, &histories[place]) {
@@ -152,6 +164,9 @@ impl Diagnoser<'_> {
                 (Some(_), Err(search)) => Diagnosis { search: *search, ..self.without_replay(finding, test) },
             };
             let history = place.zip(replayed.as_ref().ok()).map(|(place, replayed)| &replayed.histories[place]);
+            let standstill = history.and_then(|history| history.standstill.as_ref());
+            let account = standstill.map(|standstill| standstill.account.clone()).unwrap_or_default();
+            let diagnosis = Diagnosis { account, ..diagnosis };
             let is_mistake = diagnosis.unwritten.is_none() && finding.severity_in(&test.info).is_error();
             let mut losses = losses_before(run, finding).into_iter();
             match losses.find(|loss| is_mistake && has_reached(loss, &diagnosis, history, self.listing)) {
@@ -161,19 +176,30 @@ impl Diagnoser<'_> {
                 None => diagnosis,
             }
         };
+        let with_wait = |finding: &&Finding| match wait_after(finding, test, run) {
+            Some(wait) => before_wait(finding, diagnose(finding), wait, diagnose(&wait)),
+            None => diagnose(finding),
+        };
         let digest = replayed.as_ref().ok().filter(|_| !wanted.is_empty()).map(|replayed| replayed.digest);
-        (findings.iter().map(diagnose).collect(), digest)
+        (findings.iter().map(with_wait).collect(), digest)
     }
 
     pub(super) fn is_go(&self) -> bool {
         self.config.factory.terms() != Vocabulary::Rust
     }
 
+    fn has_sources(&self) -> bool {
+        self.listing.names().next().is_some()
+    }
+
     fn needs_replay(&self, finding: &Finding, test: &Test, run: &Run) -> bool {
         let can_be_repeated = run.events > 0 && !matches!(run.outcome, RunOutcome::Nondeterministic(_));
-        let has_sources = self.listing.names().next().is_some();
-        if !can_be_repeated || !has_sources || finding.at.is_none() || is_after_kill(finding) {
+        if !can_be_repeated || finding.at.is_none() || is_after_kill(finding) {
             return false;
+        }
+        let has_waited = Wait::of(finding, test.servers).is_some();
+        if has_waited || !self.has_sources() {
+            return has_waited;
         }
         // Only a replay shows where the values of a panic or of a request come from.
         let has_value = finding.is_panic() || is_race_in_encoder(finding);
@@ -220,6 +246,7 @@ impl Diagnoser<'_> {
             lines: Default::default(),
             encodes_state: self.config.factory.profile().has_course_interface,
             service,
+            standstill: history.standstill.as_ref(),
         };
         let mut found = Diagnosis::UNKNOWN;
         if let Some(name) = unregistered_type_of_service(finding, test) {
@@ -293,7 +320,7 @@ fn unregistered_type_of_service<'f>(finding: &'f Finding, test: &Test) -> Option
 
 /// Returns the first wrong step, and then the lines at which it has become visible.
 fn of_raft(explainer: &StepLocator<'_>, finding: &Finding, test: &Test, history: &StepsBeforeFinding) -> Diagnosis {
-    let chain = ProgressChain::new(&history.steps, finding, test.servers, explainer.terms);
+    let chain = ProgressChain::new(&history.steps, finding, test.servers, explainer.terms).during(explainer.standstill);
     let link = history.wrong.as_ref().and_then(|_| chain.missing_link(finding));
     let panic = PanicContext::of(finding, history, explainer.listing);
     let old_snapshot = panic.as_ref().and_then(|panic| explainer.panic_at_old_snapshot(panic));
@@ -332,6 +359,9 @@ fn of_raft(explainer: &StepLocator<'_>, finding: &Finding, test: &Test, history:
         found.field = first.variable_that_was_read().and_then(|variable| field_name(variable, explainer.terms));
         found = explainer
             .lines_of_step(first, found.note(explainer.beginning_of(&first.step)).note(first.note.map(str::to_owned)));
+    }
+    if link.is_some() && explainer.standstill.is_some_and(|standstill| standstill.has_several_flaws) {
+        found = found.note(SEVERAL_FLAWS.to_owned());
     }
     // The reader also needs to see where it has shown.
     if steps.len() > 1 || panic.is_some() {

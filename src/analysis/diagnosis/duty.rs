@@ -102,6 +102,8 @@ duties! {
             .rules(&["re-election"]);
         WaitForTimeout "wait for the timeout": row("A server starts no election before its timeout.", "§5.2")
             .rules(&["stable leader", "campaign pace"]);
+        OutlastHeartbeats "outlast the heartbeats":
+            row("An election timeout is several times as long as the time between two heartbeats.", "§5.6");
         LeadWithoutElections "lead without elections": row("A leader starts no election.", "Figure 4")
             .rules(&["role transitions"]).known_bug("leader-starts-elections");
         BecomeCandidate "become a candidate":
@@ -194,8 +196,6 @@ duties! {
         CommitWhatRequestCovers "commit what the request covers":
             row("A follower only commits entries that its leader has committed, and that match the leader's.", "Figure 2")
             .rules(&["commit rule"]).warns(Log);
-    } others {
-        row("A refusal tells the leader where to go on.", "§5.3").unseen("Each solution has its own fields for this.");
     }
 
     "The reply to AppendEntries or InstallSnapshot" {
@@ -206,6 +206,8 @@ duties! {
             .rules(&["match truth"]).warns(Log);
         BackUp "back up": row("After a refusal, a leader tries an earlier index, even if the request was empty.", "§5.3")
             .rules(&["catch-up", "repeated request"]).warns(Log);
+        SkipConflicts "skip the conflicts":
+            row("After a refusal, a leader skips all entries that conflict in one term, or that the follower lacks.", "§5.3; the handout");
         KeepNextIndexInLog "keep nextIndex in the log": row("`nextIndex` stays between 1 and the end of the log.", "Figure 2");
         TransferEntries "transfer the entries": row("A leader's requests bring each follower further.", "§5.3").rules(&["catch-up"]);
         Commit "commit": row("A leader commits an entry of its term that a majority has.", "Figure 2").rules(&["commit duty"]);

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::services::ServiceReplay;
+use super::standstill::Standstill;
 use super::tracer::{EffectiveStatement, ServerStep};
 use super::wrong_step::WrongStep;
 use crate::analysis::diagnosis::duty::Duty;
@@ -27,6 +28,8 @@ pub(super) struct StepLocator<'a> {
     pub(super) encodes_state: bool,
     /// None for a test of Raft alone, and without a replay.
     pub(super) service: Option<&'a ServiceReplay>,
+    /// None unless the test waited in vain.
+    pub(super) standstill: Option<&'a Standstill>,
 }
 
 impl<'a> StepLocator<'a> {
@@ -135,7 +138,8 @@ impl Diagnosis {
     }
 
     pub(super) fn note(mut self, note: impl Into<Option<String>>) -> Diagnosis {
-        self.notes.extend(note.into());
+        let note = note.into().filter(|note| !self.notes.contains(note));
+        self.notes.extend(note);
         self
     }
 

@@ -15,6 +15,7 @@
 //! | `tracer/` | Turns that play into steps |
 //! | `compare/` | Compares each step with what Raft allows |
 //! | `step_checker` | Does the same while a run is played, and warns of a wrong step without a symptom |
+//! | `standstill/` | Sums up the period in which a test waited in vain, and decides what dominated it |
 //! | `chain/` | Finds the missing link when nothing happens |
 //! | `unwritten` | Recognises that a piece of the lab is not written yet |
 //! | `wrong_step`, `words` | Describe what both have found |
@@ -51,6 +52,7 @@ mod results;
 mod saves;
 mod selectors;
 mod services;
+mod standstill;
 mod step_checker;
 mod stored;
 mod tasks;

@@ -1,11 +1,12 @@
 //! Finds lines among all statements that a step has run. These show where it went instead of doing its duty.
 
 use super::explainer::StepLocator;
+use super::standstill::{Obstacle, Refusals};
 use super::tracer::ServerStep;
-use super::words::{name, occasion};
+use super::words::{field_name, name, occasion};
 use crate::lang::source::SourceLine;
 use crate::sim::base::{OrderBy as _, SourceLocation};
-use crate::sim::trace::{AccessKind, MemoryAccess, MessageArgument, ServerVariable};
+use crate::sim::trace::{AccessKind, MemoryAccess, MessageArgument, RpcCall, ServerVariable};
 
 /// A line, with its callers and what it has done.
 pub(super) struct CandidateLine {
@@ -140,12 +141,29 @@ impl StepLocator<'_> {
 
     /// Chooses a statement that has set a variable to the value that it already had.
     pub(super) fn write_in_vain(&self, step: &ServerStep, variable: ServerVariable) -> Option<CandidateLine> {
-        let write =
-            step.accesses.iter().rfind(|access| access.usage == AccessKind::Writes && access.is_to(variable))?;
+        // To set an element in Go, a line reads the field with the slice or the map, and writes somewhere else.
+        let field = field_name(variable, self.terms);
+        let sets_element = |line: &SourceLine<'_>| field.is_some() && line.syntax.stores_in == field;
+        let writes =
+            |access: &MemoryAccess| access.usage == AccessKind::Writes || self.line_is(&access.stack[0], sets_element);
+        let write = step.accesses.iter().rfind(|access| access.is_to(variable) && writes(access))?;
         choice(
             self.outside(&write.stack, SourceLine::is_in_setter),
             format!("{} ran this line, but {} stayed the same", step.server, name(variable, self.terms)),
         )
+    }
+
+    /// Chooses the statement with which a follower has computed its hint. Equal values can be a coincidence, so the leader must
+    /// also have read that field, and not only to compare or print it.
+    pub(super) fn hint(&self, handler: &ServerStep, call: RpcCall) -> Option<CandidateLine> {
+        let Obstacle::Refusals(Refusals { hint: Some(field), .. }) = &self.standstill?.obstacle else { return None };
+        let leader = self.steps.iter().rfind(|step| step.received_replies().any(|rpc| rpc.call == call))?;
+        let copies = |line: &SourceLine<'_>| line.syntax.reads.contains(field) && !line.compares();
+        self.path(leader, |access| self.line_is(&access.stack[0], copies)).first()?;
+        let writes = self.path(handler, |access| self.line_is(&access.stack[0], |line| line.names_field(field)));
+        let write = writes.iter().find(|(access, _)| access.usage == AccessKind::Writes).or(writes.first());
+        let stack = write.map(|(_, stack)| *stack).or_else(|| Some(&handler.message(call)?.act.stack))?;
+        choice(stack, format!("{} computed {field} here, and its leader continued at that index", handler.server))
     }
 
     /// Returns the function that does the work of another one, if that only calls it.

@@ -10,6 +10,7 @@ use std::time::Duration;
 use super::compare::DutyChecker;
 use super::diagnoser::Diagnoser;
 use super::services::ServiceReplay;
+use super::standstill::{PeriodRecord, Standstill, Wait};
 use super::tracer::{LONGEST_STEP, ServerStep, StepTracer};
 use super::unwritten::ActivitySeen;
 use super::wrong_step::WrongStep;
@@ -60,12 +61,15 @@ pub(super) struct StepsBeforeFinding {
     pub(super) callers: Vec<SourceLocation>,
     /// Where the tasks wait at the end of the replay.
     pub(super) parked: Vec<ParkedGoroutine>,
+    /// None unless the test waited in vain.
+    pub(super) standstill: Option<Standstill>,
 }
 
 struct FindingRecorder {
     recorder: StepTracer,
     comparison: Option<DutyChecker>,
     activity: ActivitySeen,
+    period: Option<PeriodRecord>,
     /// The instant of the finding.
     until: Instant,
 }
@@ -87,6 +91,7 @@ impl FindingRecorder {
             activity: self.activity,
             callers: end.callers.to_vec(),
             parked: end.goroutines.clone(),
+            standstill: self.period.map(|period| Standstill::of(&period.finish())),
         }
     }
 }
@@ -124,6 +129,7 @@ impl Sink for ReplaySink {
             recording.compare();
             if at <= recording.until {
                 recording.activity.observe(at, event);
+                recording.period.iter_mut().for_each(|period| period.event(at, event));
             }
         }
         self.service.iter_mut().for_each(|service| service.event(at, event));
@@ -192,6 +198,7 @@ impl Diagnoser<'_> {
             let steps = findings.iter().map(|finding| FindingRecorder {
                 recorder: StepTracer::new(at(finding)),
                 activity: ActivitySeen::default(),
+                period: Wait::of(finding, test.servers).map(PeriodRecord::new),
                 until: at(finding),
                 comparison: (!is_library).then(|| {
                     DutyChecker::new(&finding.group(test.servers), config.factory.terms(), test.service().is_some())

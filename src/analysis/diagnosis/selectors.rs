@@ -126,7 +126,7 @@ impl StepLocator<'_> {
         let did = |what: &str| format!("{} {what} here", step.server);
         match selector {
             StatementSelector::Changed(next @ ServerVariable::Next(_))
-                if self.is_rust() && !differ(&step.before, &step.after, next) =>
+                if !differ(&step.before, &step.after, next) && (self.is_rust() || step.change_of(next).is_none()) =>
             {
                 self.write_in_vain(step, next)
             }
@@ -170,6 +170,7 @@ impl StepLocator<'_> {
                     says,
                 )
             }
+            StatementSelector::Hint(call) => self.hint(step, call),
             StatementSelector::Started(call) => {
                 let says = format!("this line started the {} that sent {}", self.task(), RpcId::from(call));
                 choice(&step.message(call)?.act.history.started, says)

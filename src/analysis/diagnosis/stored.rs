@@ -9,8 +9,10 @@ use serde::{Deserialize, Serialize};
 use super::duty::Duty;
 use super::location::{Location, cleaned};
 use super::piece::LabPiece;
+use super::standstill::ACCOUNT_ROWS;
 use crate::runner::{Finding, LOCATIONS, campaign_files};
 use crate::sim::base::{Instant, Seed, ServerId};
+use crate::sim::evidence::Fact;
 
 /// Maximum numbers of locations, of values, of notes, and of the lines of a story.
 const LINES: usize = 4;
@@ -35,6 +37,8 @@ pub(crate) struct Diagnosis {
     pub(crate) notes: Vec<String>,
     /// A table of what has happened to one shard. It only makes sense as a whole.
     pub(crate) story: Vec<String>,
+    /// What happened while the test waited in vain. It rests on no guess about the code.
+    pub(crate) account: Vec<Fact>,
     /// The entry of `labs/mistakes.toml` that belongs to the missed duty or the broken rule.
     pub(crate) hint: Option<String>,
     /// Whether a wrong message from Raft to the service has reached the finding.
@@ -111,6 +115,7 @@ impl Diagnosis {
         field: None,
         notes: Vec::new(),
         story: Vec::new(),
+        account: Vec::new(),
         hint: None,
         follows_delivery: false,
         search: SearchEnd::Complete,
@@ -132,6 +137,13 @@ impl Diagnosis {
         self.step.as_ref().and(self.locations.first()?.at)
     }
 
+    /// Returns the facts that a report shows. The account replaces those that only list the tester's looks and attempts.
+    pub(crate) fn shown_facts<'a>(&'a self, finding: &'a Finding) -> impl Iterator<Item = &'a Fact> {
+        let is_replaced =
+            |fact: &Fact| !self.account.is_empty() && matches!(fact, Fact::Attempt { .. } | Fact::TermsRose { .. });
+        finding.evidence.iter().filter(move |fact| !is_replaced(fact)).chain(&self.account)
+    }
+
     /// Returns the values of the wrong step, the notes, and the story.
     pub(crate) fn details(&self) -> impl Iterator<Item = String> {
         let values = self.step.iter().flat_map(|step| &step.values).map(StepValues::to_string);
@@ -150,6 +162,8 @@ impl Diagnosis {
         }
         self.notes.truncate(NOTES);
         self.story.truncate(STORY);
+        self.account.truncate(ACCOUNT_ROWS);
+        self.account.iter_mut().for_each(|fact| fact.change_texts(|text| *text = cleaned(text)));
         let mut texts: Vec<&mut String> =
             self.notes.iter_mut().chain(&mut self.story).chain(&mut self.hint).chain(&mut self.field).collect();
         if let Some(MissedDuty { sentence, values, .. }) = &mut self.step {
@@ -186,6 +200,8 @@ struct DiagnosisJson {
     /// Number of last notes that are the story.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     story: Option<usize>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    account: Vec<Fact>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     duty: Option<String>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -215,6 +231,7 @@ impl From<Diagnosis> for DiagnosisJson {
             locations,
             server,
             field,
+            account,
             hint,
             follows_delivery,
             search,
@@ -231,6 +248,7 @@ impl From<Diagnosis> for DiagnosisJson {
             last_steps,
             notes,
             story,
+            account,
             duty,
             is_certain,
             follows_delivery,
@@ -252,6 +270,7 @@ impl From<DiagnosisJson> for Diagnosis {
             last_steps,
             mut notes,
             story,
+            account,
             duty,
             is_certain,
             follows_delivery,
@@ -280,6 +299,7 @@ impl From<DiagnosisJson> for Diagnosis {
             field,
             notes,
             story,
+            account,
             hint,
             follows_delivery,
             search,

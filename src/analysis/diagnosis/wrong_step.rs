@@ -31,6 +31,8 @@ pub(super) enum StatementSelector {
     Field(RpcCall, MessageArgument),
     /// The one that has sent the request, or has returned the reply.
     Sent(RpcCall),
+    /// The one that has computed the field of this refusal which tells the leader where to go on.
+    Hint(RpcCall),
     /// The `go` statement of the goroutine that has sent it.
     Started(RpcCall),
     /// The last wait before it was sent.

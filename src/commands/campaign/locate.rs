@@ -165,8 +165,6 @@ pub(crate) fn lines_of(
     }
     let search = |(result, findings): &(&RunResult, Vec<&Finding>)| {
         let Some(test) = tests.iter().find(|test| test.info == result.test) else { return vec![] };
-        // A warning alone is not worth the seconds that the copy needs to compile.
-        let locator = Diagnoser { probed: locator.probed.filter(|_| !result.run.outcome.passed()), ..locator };
         locator.findings(test, result.seed, &result.run, findings, gives_up)
     };
     let mut all = Diagnoses::default();

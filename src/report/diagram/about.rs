@@ -177,7 +177,7 @@ impl DiagramFailure {
             at_us: finding.at.map(|at| at.as_micros()),
             began_us: beginning_of_hang(finding, locations),
             servers: finding.servers.iter().copied().map(ServerId::number).collect(),
-            evidence: finding.evidence.iter().map(|fact| DiagramFact::of(fact, terms)).collect(),
+            evidence: diagnosis.shown_facts(finding).map(|fact| DiagramFact::of(fact, terms)).collect(),
             locations: locations.clone(),
             step_server: actor.map(|actor| actor.server.server).or(diagnosis.server).map(ServerId::number),
             step_us: actor.map(|actor| actor.step.map(|at| at.as_micros())),

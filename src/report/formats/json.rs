@@ -180,6 +180,8 @@ impl<W: Write> JsonLinesWriter<W> {
             "headline": headline(&lead.finding, diagnosis, &lead.result.wording.terms),
             "facts": lead.finding.evidence,
             "evidence": lead.result.wording.terms.sentences(&lead.finding.evidence),
+            "account": diagnosis.account,
+            "account_sentences": lead.result.wording.terms.sentences(&diagnosis.account),
             "hint": hint(&lead.result, &lead.finding, diagnosis).map(|bug| &bug.id),
             "replay": self.replay.of_run(&lead.result),
         })

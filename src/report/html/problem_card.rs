@@ -8,7 +8,7 @@ use crate::report::problems::describe;
 use crate::report::units::count;
 
 /// Maximum number of facts above the full description, and of characters in a sentence.
-const FACTS: usize = 4;
+const FACTS: usize = 8;
 const SENTENCE_MAX: usize = 400;
 
 pub(super) struct ProblemCard {
@@ -40,7 +40,7 @@ impl ProblemCard {
             .frequency
             .map(|seen| format!("{} of {} of {}", seen.runs, count(seen.played, "run"), seen.tests));
         // A note says how far to trust the finding, so it is never left out.
-        let (notes, facts): (Vec<_>, Vec<_>) = finding.evidence.iter().partition(|fact| fact.is_note());
+        let (notes, facts): (Vec<_>, Vec<_>) = diagnosis.shown_facts(finding).partition(|fact| fact.is_note());
         let seen = facts.into_iter().take(FACTS).chain(notes).map(|fact| fact.text(&result.wording.terms));
         ProblemCard {
             heading: shortened(&headline(finding, diagnosis, &result.wording.terms)),

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use super::data::{DataRef, TaintedData};
 use super::outcome::Finding;
+use super::run_result::Run;
 use crate::sim::evidence::Fact;
 use crate::tester::cluster::Check;
 use crate::tester::lab::TestInfo;
@@ -28,6 +29,16 @@ pub(in crate::runner) fn parent(findings: &[&Finding], place: usize, test: &Test
         !is_only_traffic && !needs_replay
     };
     predecessor(findings, place, test, can_explain)
+}
+
+/// Returns the findings of a run that follow from `cause`, directly or through others.
+pub(crate) fn consequences<'a>(run: &'a Run, cause: &Finding, test: &TestInfo) -> Vec<&'a Finding> {
+    let findings = Vec::from_iter(run.findings());
+    let follows = |place: &usize| {
+        let chain = std::iter::successors(Some(*place), |place| parent(&findings, *place, test));
+        chain.take(findings.len()).skip(1).any(|place| findings[place] == cause)
+    };
+    (0..findings.len()).filter(follows).map(|place| findings[place]).collect()
 }
 
 /// Like [`parent`], among the findings that `is_wanted` accepts.

@@ -412,8 +412,11 @@ facts! {
     NoAgreement { command: String, servers: usize }
         => "failed to reach agreement on {command}: {servers} servers should have applied it";
     Attempt { at: Instant, leader: ServerId, index: Index, term: Term, applied_by: Vec<ServerId> }
-        => "at {at} {leader} accepted it at index {index} in term {term}; applied there by {}",
+        => "at {at} {leader} accepted it at index {index} in term {term}; in the end, it was applied there by {}",
             if applied_by.is_empty() { "no server".to_owned() } else { format!("{applied_by:?}") };
+    TesterWaited { time_ms: u64, attempt_ms: Option<u64> }
+        => "the tester waited for {}{}", words::seconds(*time_ms),
+            attempt_ms.map(|limit| format!(", and allows {} s for each attempt", limit as f64 / 1e3)).unwrap_or_default();
     NobodyClaimedToLead { servers: Vec<ServerId> }
         => "none of the connected servers {servers:?} ever claimed to lead";
     StartReturnedNoIndex { server: ServerId, returned: String }
@@ -611,6 +614,8 @@ facts! {
         => "for {time:?}, Submit did not return OK on any server";
     CountsDiffer { counts: Vec<u64>, expected: u64, servers: usize }
         => "the servers have the counts {counts:?}, but {servers} of them should have {expected}";
+    HeapsGrew { server: u64, clerks: u64 }
+        => "{}", words::heap_shares(*server, *clerks);
     HeapGrew { bytes: u64, allowed: u64 }
         => "the live heap grew by {bytes} bytes, but at most {allowed} are allowed";
     NotEndedInTime { what: String, time: Duration }
@@ -750,6 +755,46 @@ facts! {
         => "gob cannot encode a {name} in an interface: call labgob.Register with a value of this type first";
     ReplyReused { field: String, place: String }
         => "{field} still has its value of an earlier reply: the new value is zero, and gob does not send zeros";
+
+    // The account of a period in which a test waited in vain
+
+    LeadersInPeriod { time_ms: u64, elections: usize, leaders: usize, longest_ms: u64 }
+        => "the last {} had {} and {}; no leader lasted more than {}", words::seconds(*time_ms),
+            words::count(*elections, "election"), words::count(*leaders, "leader"), words::seconds(*longest_ms);
+    PeriodWithoutLeader { time_ms: u64, elections: usize }
+        => "the last {} had {} and no leader", words::seconds(*time_ms), words::count(*elections, "election");
+    LedWholePeriod { leader: ServerId, term: Term, time_ms: u64 }
+        => "{leader} led term {term} for the whole {}", words::seconds(*time_ms);
+    DeposedAfterSilence { leaders: usize, shortest_ms: u64, longest_ms: u64 }
+        => "{} deposed by a follower that had heard nothing from the leader for {} ms", words::leaders_were(*leaders),
+            words::between(*shortest_ms, *longest_ms);
+    HeartbeatsApart { gap_ms: u64, timeout_ms: u64 }
+        => "heartbeats are {gap_ms} ms apart{}", words::heartbeat_margin(*gap_ms, *timeout_ms);
+    DeposedAfterRequest { leaders: usize, refused: usize, shortest_ms: u64, longest_ms: u64 }
+        => "{} deposed by a follower only {} ms after it had got a request of the leader{}", words::leaders_were(*leaders),
+            words::between(*shortest_ms, *longest_ms), words::refused_share(*refused, *leaders);
+    DeposedUnheard { leaders: usize }
+        => "{} deposed by a server that no request of the leader had reached yet", words::leaders_were(*leaders);
+    MajorityWithoutLeading { elections: usize }
+        => "in {}, the candidate got a majority of the votes, but did not lead", words::count(*elections, "election");
+    MostVotes { votes: usize, servers: usize }
+        => "no candidate got more than {votes} of {servers} votes before its term ended";
+    SameRefusals { follower: ServerId, index: Index, refusals: usize, leaders: usize }
+        => "{follower} refused {refusals} requests of {} with the same previous index {index}, and accepted no entry from there on",
+            words::count(*leaders, "leader");
+    BackedUpSlowly { leader: ServerId, follower: ServerId, from: Index, to: Index, steps: usize, usual_step: u64, time_ms: u64 }
+        => "for {follower}, {leader} needed {} and {steps} steps to back up from index {from} to {to}, usually by {usual_step} at a time",
+            words::seconds(*time_ms);
+    WaitedForIndex { index: Index, leader: ServerId, applied: Index }
+        => "the tester last waited for index {index}; {leader} has applied the log through index {applied}";
+    FollowersStopped { followers: Vec<ServerId>, confirmed: Index, commit: Index, applied: Index }
+        => "{} confirmed the log through index {confirmed}, heard of commit index {commit}, and applied through index {applied}",
+            words::list(followers);
+    FollowerAnswered { follower: ServerId, requests: usize, refused: usize, applied: Index }
+        => "{follower} answered {} of this leader{}, and applied through index {applied}", words::count(*requests, "request"),
+            if *refused > 0 { format!(", refused {refused} of them") } else { String::new() };
+    AppliedTooLate { server: ServerId, index: Index, after_ms: u64 }
+        => "{server} applied index {index} only {} after the tester had submitted it, which was too late", words::seconds(*after_ms);
 
     // Nondeterminism
 

@@ -15,6 +15,50 @@ fn joined<T: Display>(items: &[T], separator: &str) -> String {
     items.iter().map(T::to_string).collect::<Vec<_>>().join(separator)
 }
 
+/// Writes milliseconds as seconds with one decimal. It rounds up, because these times are often upper bounds.
+pub(super) fn seconds(millis: u64) -> String {
+    let tenths = millis.div_ceil(100);
+    format!("{}.{} s", tenths / 10, tenths % 10)
+}
+
+pub(super) fn count(number: usize, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+pub(super) fn leaders_were(leaders: usize) -> String {
+    format!("{} {}", count(leaders, "leader"), if leaders == 1 { "was" } else { "were" })
+}
+
+pub(super) fn between(least: u64, most: u64) -> String {
+    if least == most { least.to_string() } else { format!("{least} to {most}") }
+}
+
+/// Says how many heartbeats can be lost before the shortest election timeout ends, if that is little.
+pub(super) fn heartbeat_margin(gap: u64, timeout: u64) -> &'static str {
+    match timeout.checked_div(gap) {
+        Some(0) => ", which is longer than an election timeout",
+        Some(1) => ", so one lost heartbeat can start an election",
+        Some(2) => ", so two lost heartbeats can start an election",
+        _ => "",
+    }
+}
+
+pub(super) fn refused_share(refused: usize, requests: usize) -> String {
+    match refused {
+        0 => String::new(),
+        _ if refused == requests => ", which it had refused".to_owned(),
+        _ => format!("; it had refused {refused} of these requests"),
+    }
+}
+
+/// Says whose heap grew more.
+pub(super) fn heap_shares(server: u64, clerks: u64) -> String {
+    if server >= clerks {
+        return format!("the server keeps that memory: its heap grew by {server} bytes");
+    }
+    format!("the clerks keep that memory: their heap grew by {clerks} bytes, and that of the server by {server} bytes")
+}
+
 /// Lists servers with their terms.
 pub(super) fn in_terms<T: Display>(terms: &[(T, Term)]) -> String {
     list(&terms.iter().map(|(server, term)| format!("{server} in term {term}")).collect::<Vec<_>>())

@@ -66,7 +66,7 @@ impl Cluster {
                 break;
             }
         }
-        self.no_agreement(&command, expected, &attempts)
+        self.no_agreement(&command, expected, began, &attempts)
     }
 
     /// Submits `command` to one connected server after the other, until one accepts it. Each round continues after
@@ -101,9 +101,12 @@ impl Cluster {
         &self,
         command: &Command,
         expected: usize,
+        began: Instant,
         attempts: &[(Instant, ServerId, Started)],
     ) -> Step<Index> {
-        let mut evidence = vec![Fact::NoAgreement { command: command.to_string(), servers: expected }];
+        let limit = Some(self.settings.tester.attempt).filter(|_| !attempts.is_empty());
+        let mut evidence =
+            vec![Fact::NoAgreement { command: command.to_string(), servers: expected }, self.waited(began, limit)];
         for &(at, leader, Started { index, term }) in attempts {
             let applied_by = self.servers().filter(|server| self.has_applied(*server, index, command)).collect();
             evidence.push(Fact::Attempt { at, leader, index, term, applied_by });
@@ -166,7 +169,7 @@ impl Cluster {
     /// # Errors
     /// If this does not happen within about 30 s, or if the servers have applied different commands.
     pub async fn wait(&self, index: Index, expected: usize, start_term: Option<Term>) -> Step<Option<Command>> {
-        let mut pause = Duration::from_millis(10);
+        let (began, mut pause) = (self.now(), Duration::from_millis(10));
         for _ in 0..30 {
             if self.n_committed(index)?.0 >= expected {
                 break;
@@ -182,10 +185,20 @@ impl Cluster {
                 }
             }
         }
-        let (count, command) = self.n_committed(index)?;
-        let evidence = || Fact::AppliedByTooFew { servers: count, index, expected };
-        self.require(count >= expected, Check::Wait, &[], evidence)?;
-        Ok(command)
+        self.applied_by_now(index, expected, began)
+    }
+
+    /// Returns the command at `index`, after a wait that `began` earlier.
+    ///
+    /// # Errors
+    /// If fewer than `expected` servers have applied it, or if they have applied different commands.
+    pub(crate) fn applied_by_now(&self, index: Index, expected: usize, began: Instant) -> Step<Option<Command>> {
+        let (servers, command) = self.n_committed(index)?;
+        if servers >= expected {
+            return Ok(command);
+        }
+        let evidence = vec![Fact::AppliedByTooFew { servers, index, expected }, self.waited(began, None)];
+        self.fail_check(Check::Wait, vec![], evidence)
     }
 
     fn term_beyond(&self, term: Term) -> bool {

@@ -2,9 +2,10 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use super::{Check, Cluster, Evidence, Failure, Step};
-use crate::sim::base::ServerId;
+use crate::sim::base::{Instant, ServerId};
 use crate::sim::evidence::Fact;
 
 /// What all groups of a run remember about its checks.
@@ -36,6 +37,12 @@ impl Cluster {
 
     pub(crate) fn fail_check<T>(&self, check: Check, servers: Vec<ServerId>, evidence: Vec<Fact>) -> Step<T> {
         Err(self.failure(check.name(), servers, self.corrected(evidence)))
+    }
+
+    /// Says how long a check has waited in vain. `attempt` is the limit for each submission of a command.
+    pub(crate) fn waited(&self, began: Instant, attempt: Option<Duration>) -> Fact {
+        let millis = |time: Duration| time.as_millis() as u64;
+        Fact::TesterWaited { time_ms: millis(self.now() - began), attempt_ms: attempt.map(millis) }
     }
 
     /// A scenario takes a negative index from `Start` for a refusal, and draws the wrong conclusion.

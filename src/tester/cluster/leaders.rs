@@ -64,7 +64,7 @@ impl Cluster {
     /// If two connected servers are leaders in the same term, or if there is no leader at any of the ten looks.
     pub async fn check_one_leader(&self) -> Step<ServerId> {
         self.record(|| ScenarioAction::FindLeader);
-        let mut terms = Vec::new();
+        let (began, mut terms) = (self.now(), Vec::new());
         for _ in 0..ROUNDS {
             let pause = self.random(|random| random.millis(450..=549));
             self.sleep(pause).await;
@@ -80,6 +80,7 @@ impl Cluster {
         if let [first, .., last] = terms[..] {
             evidence.push(Fact::TermsRose { rise: last.saturating_sub(first) });
         }
+        evidence.push(self.waited(began, None));
         self.fail_check(Check::OneLeader, connected, evidence)
     }
 

@@ -61,6 +61,8 @@ fn guide_and_bugs_of_the_reference_lead_to_their_lines() {
     assert_begins_in(&planted(&own, "labs/bugs/011-vote-not-persisted", "persist1"), "request_vote");
     assert_begins_in(&planted(&own, "labs/bugs/049-match-from-log-end", "unreliable-agree"), "append_answered");
     assert_begins_in(&planted(&own, "labs/bugs/002-vote-without-uptodate-check", "2B/rejoin"), "may_vote");
+    let warned = planted(&own, "labs/bugs/018-timer-reset-by-any-vote-request", "2A/many-elections");
+    assert_eq!((warned.code, first_function(&warned)), (Some(0), Some("request_vote")), "{}", warned.stderr);
 
     edit(&own, ["src/kv/state.rs", "sequence > *done", "sequence >= *done"]);
     assert_begins_in(&own.raftlab("test kv-one-key -n 1"), "is_new");

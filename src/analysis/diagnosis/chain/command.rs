@@ -336,6 +336,7 @@ impl<'a> ProgressChain<'a> {
             format!("has committed index {}, but its service has only got index {delivered}", self.committed(last));
         // If the applier has not looked since the commit, nobody has woken it.
         let wrong = WrongStep::doubtful(last, Duty::Apply, what)
+            .at_wait(self.sleeping_applier(last.server))
             .also_at(Some(commit), [StatementSelector::Applier, StatementSelector::Changed(Commit)])
             .also_at(life().last(), [StatementSelector::Applier]);
         Some(wrong.using([last.memory(Applied), last.memory(Base), last.memory(Commit)]))

@@ -16,7 +16,7 @@ use crate::sim::trace::{MessageArgument, WaitKind};
 use crate::tester::rules::ELECTION_BOUND;
 
 /// No election timeout of the labs is shorter.
-const SHORTEST_TIMEOUT: Duration = Duration::from_millis(150);
+pub(in crate::analysis::diagnosis) const SHORTEST_TIMEOUT: Duration = Duration::from_millis(150);
 
 /// No election timeout of the labs is longer.
 const LONGEST_TIMEOUT: Duration = Duration::from_secs(2);
@@ -39,7 +39,7 @@ impl ProgressChain<'_> {
     pub(super) fn election(&self) -> Option<WrongStep> {
         let recent: Vec<&Arc<ServerStep>> = self.backwards().take_while(|step| self.is_recent(step)).collect();
         if let Some(deposed) = recent.iter().find(|step| step.before.leads() && !step.after.leads()) {
-            return self.disturbance(deposed.server.server);
+            return self.disturbance_at(deposed);
         }
         if let Some(link) = self.backwards().filter(|step| times_out(step)).find_map(|step| self.awaited_vote(step)) {
             return Some(link);
@@ -145,7 +145,7 @@ impl ProgressChain<'_> {
     }
 
     /// Describes the reply that has completed a majority, if no leader has come of it.
-    fn uncounted_votes(&self, step: &Arc<ServerStep>, last: &RecordedRpc) -> Option<WrongStep> {
+    pub(super) fn uncounted_votes(&self, step: &Arc<ServerStep>, last: &RecordedRpc) -> Option<WrongStep> {
         let (server, term) = (step.server.server, last.request.term().filter(|term| *term == step.before.term)?);
         let is_vote =
             |rpc: &&RecordedRpc| rpc.is_for_votes() && rpc.approves() == Some(true) && rpc.request.term() == Some(term);
@@ -202,11 +202,11 @@ impl ProgressChain<'_> {
         let turn = self
             .of(server)
             .find(|step| step.before.leads() && !step.after.leads() || step.before.term < step.after.term)?;
-        let turn = self
-            .of(server)
-            .take_while(|step| self.is_recent(step))
-            .find(|step| step.before.leads() && !step.after.leads())
-            .unwrap_or(turn);
+        self.disturbance_at(turn)
+    }
+
+    /// The same for the step in which it has left that term or its role.
+    pub(super) fn disturbance_at(&self, turn: &Arc<ServerStep>) -> Option<WrongStep> {
         let campaign = self.backwards().filter(|step| times_out(step) && step.after.term == turn.after.term).last();
         let Some(campaign) = campaign.filter(|step| turn.before.term < turn.after.term && !step.before.leads()) else {
             let wrong =
@@ -221,7 +221,9 @@ impl ProgressChain<'_> {
         let heard = earlier.find_map(|step| Some((step, *step.outputs.replies.iter().find(|rpc| is_of_leader(rpc))?)));
         let Some((handler, rpc)) = heard.filter(|(step, _)| campaign.at.since(step.at) < SHORTEST_TIMEOUT) else {
             let leader = self.backwards().find(|step| step.after.leads() && step.number < campaign.number)?;
-            return self.up_to(campaign).gap(leader.server.server, follower, true);
+            // If the leader kept sending, the network lost or delayed its requests.
+            let gap = self.up_to(campaign).gap(leader.server.server, follower, true);
+            return gap.or_else(|| self.short_timeout(campaign, heard?.0));
         };
         let what = format!(
             "started an election {} ms after a request of its leader",
@@ -232,7 +234,9 @@ impl ProgressChain<'_> {
             .of(follower)
             .skip_while(|step| step.number > campaign.number)
             .take_while(|step| campaign.at.since(step.at) < 2 * SHORTEST_TIMEOUT);
+        // Within one step, the server can have decided on the election before it handled the request.
         let is_handler_suspect = handler.after.deadline.is_none()
+            && handler.number < campaign.number
             && requests.flat_map(|step| &step.outputs.replies).filter(|rpc| is_of_leader(rpc)).count() > 1;
         let wrong = WrongStep::doubtful(campaign, Duty::WaitForTimeout, what)
             .also_at(Some(handler).filter(|_| is_handler_suspect), [StatementSelector::Sent(rpc.call)])

@@ -2,6 +2,7 @@
 //!
 //! | File | Chain |
 //! |---|---|
+//! | `period` | Where in a long standstill to follow one of these chains |
 //! | `election` | A server times out, asks, gets votes, leads, and keeps the others from timing out |
 //! | `command` | A command is appended, sent, accepted, counted, committed, announced and applied |
 //! | `pace` | The links are there, but too frequent or too slow |
@@ -11,12 +12,15 @@
 mod command;
 mod election;
 mod pace;
+mod period;
 mod timer;
 mod waiting;
 
 use std::sync::Arc;
 use std::time::Duration;
 
+pub(super) use self::election::SHORTEST_TIMEOUT;
+use super::standstill::Standstill;
 use super::tracer::{RecordedRpc, ServerStep};
 use super::unwritten::has_submitted;
 use super::wrong_step::WrongStep;
@@ -33,7 +37,11 @@ const RECENT: Duration = Duration::from_millis(1_500);
 /// A group that has applied nothing for so long is stuck, and not merely slow.
 const STANDSTILL: Duration = Duration::from_secs(10);
 
+pub(super) const SEVERAL_FLAWS: &str =
+    "the period shows more than one flaw, so the test can still fail after you fix this one";
+
 /// The steps of one group of servers up to a finding.
+#[derive(Clone)]
 pub(super) struct ProgressChain<'a> {
     steps: Vec<&'a Arc<ServerStep>>,
     /// The steps of all servers. They show how the code normally works.
@@ -41,6 +49,8 @@ pub(super) struct ProgressChain<'a> {
     pub(super) servers: Vec<ServerId>,
     end: Instant,
     terms: &'a Vocabulary,
+    /// What happened while the test waited, if the finding is about that.
+    standstill: Option<&'a Standstill>,
 }
 
 /// Returns whether a call of a client hangs. The time limit ends a slow test in the midst of a call that would return.
@@ -61,7 +71,11 @@ impl<'a> ProgressChain<'a> {
     ) -> ProgressChain<'a> {
         let servers = finding.group(group_size);
         let steps = all.iter().filter(|step| servers.contains(&step.server.server)).collect();
-        ProgressChain { steps, all, servers, end: finding.at.unwrap_or_default(), terms }
+        ProgressChain { steps, all, servers, end: finding.at.unwrap_or_default(), terms, standstill: None }
+    }
+
+    pub(super) fn during(self, standstill: Option<&'a Standstill>) -> ProgressChain<'a> {
+        ProgressChain { standstill, ..self }
     }
 
     /// Returns the step at which the chain behind a finding ends, if the finding is about one.
@@ -100,9 +114,9 @@ impl<'a> ProgressChain<'a> {
             Fact::WentToTermUndisturbed { server, .. } | Fact::GaveUpLeadership { server, .. } => {
                 self.disturbance(server.server)
             }
-            Fact::StoppedApplying { server, .. } => self.command(Some(server)),
+            Fact::StoppedApplying { server, .. } => self.agreement(Some(server)),
             Fact::NoAgreement { .. } | Fact::AppliedByTooFew { .. } | Fact::MajorityAcknowledged { .. } => {
-                self.command(None)
+                self.agreement(None)
             }
             Fact::TestNotEnded { .. } if finding.evidence.len() == 1 && self.stands_still() => self.command(None),
             // A link only explains a slow test if it takes most of the time.
@@ -132,13 +146,25 @@ impl<'a> ProgressChain<'a> {
     /// Returns the steps of some servers. One that is cut off campaigns in vain, which explains nothing.
     fn among(&self, connected: &[ServerId]) -> ProgressChain<'a> {
         let steps = self.steps.iter().copied().filter(|step| connected.contains(&step.server.server)).collect();
-        ProgressChain { steps, all: self.all, servers: self.servers.clone(), end: self.end, terms: self.terms }
+        ProgressChain { steps, ..self.clone() }
     }
 
     /// Returns the steps before one of them.
     fn up_to(&self, last: &ServerStep) -> ProgressChain<'a> {
         let steps = self.steps.iter().copied().filter(|step| step.number < last.number).collect();
-        ProgressChain { steps, all: self.all, servers: self.servers.clone(), end: last.at, terms: self.terms }
+        ProgressChain { steps, end: last.at, ..self.clone() }
+    }
+
+    /// The same with that step.
+    fn through(&self, last: &ServerStep) -> ProgressChain<'a> {
+        let steps = self.steps.iter().copied().filter(|step| step.number <= last.number).collect();
+        ProgressChain { steps, end: last.end, ..self.clone() }
+    }
+
+    /// Returns the steps that ended before an instant.
+    fn before(&self, end: Instant) -> ProgressChain<'a> {
+        let steps = self.steps.iter().copied().filter(|step| step.end < end).collect();
+        ProgressChain { steps, end, ..self.clone() }
     }
 
     /// Returns all steps, the last one first.
@@ -176,6 +202,11 @@ impl<'a> ProgressChain<'a> {
 
     fn sender(&self, call: RpcCall) -> Option<&'a Arc<ServerStep>> {
         self.of(call.from.server).find(|step| step.outputs.requests.iter().any(|rpc| rpc.call == call))
+    }
+
+    /// Returns the step in which the reply to a call arrived.
+    fn receiver(&self, call: RpcCall) -> Option<&'a Arc<ServerStep>> {
+        self.of(call.from.server).find(|step| step.received_replies().any(|rpc| rpc.call == call))
     }
 
     fn handler(&self, call: RpcCall) -> Option<&'a Arc<ServerStep>> {

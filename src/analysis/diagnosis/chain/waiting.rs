@@ -9,7 +9,7 @@ use crate::analysis::diagnosis::duty::Duty;
 use crate::analysis::diagnosis::tracer::{EffectiveStatement, ServerStep};
 use crate::analysis::diagnosis::wrong_step::{StatementSelector, WrongStep};
 use crate::sim::base::{Incarnation, SourceLocation};
-use crate::sim::trace::{BlockedGoroutine, RpcCall, WaitKind};
+use crate::sim::trace::{BlockedGoroutine, RpcCall, VisibleEffect, WaitKind};
 
 /// A goroutine that has waited for so long has missed a heartbeat.
 const LONG_WAIT: Duration = Duration::from_millis(150);
@@ -103,6 +103,17 @@ impl<'a> ProgressChain<'a> {
         let goroutine = sender.message(call)?.act.history.waiter;
         let waiting = self.waiting(sender.server).into_iter().find(|waiting| waiting.goroutine == goroutine)?;
         self.is_long(&waiting).then_some((waiting.step, goroutine, waiting.blocked.on))
+    }
+
+    /// Returns the goroutine that has just applied an entry, if it then went to sleep although more entries were committed.
+    pub(super) fn sleeping_applier(&self, server: Incarnation) -> Option<(&'a Arc<ServerStep>, u32)> {
+        let mut recent = self.of(server.server).take_while(|step| self.end.since(step.end) < LONG_WAIT);
+        let goroutine = recent.find_map(|step| {
+            let delivery = step.statements.iter().rfind(|one| matches!(one.act.effect, VisibleEffect::Applies(_)))?;
+            delivery.act.history.goroutine.filter(|_| step.after.applied < step.before.commit)
+        })?;
+        let waiting = self.waiting(server).into_iter().find(|waiting| waiting.goroutine == goroutine)?;
+        (waiting.blocked.on == WaitKind::Sleep).then_some((waiting.step, goroutine))
     }
 
     /// Returns a later goroutine that has begun like the one that sent a request, but has ended without a wait.

@@ -45,6 +45,7 @@ pub(super) fn explainer<'a>(steps: &'a [Arc<ServerStep>], listing: &'a Listing) 
         terms: const { &Vocabulary::Rust },
         encodes_state: true,
         service: None,
+        standstill: None,
     }
 }
 
@@ -86,6 +87,8 @@ fn every_duty_has_a_story() {
         &[Duty::IgnoreStaleReply, Duty::IgnoreOldSnapshot],
         // These need real goroutines, so the cases in `tests/cases/locations` have them.
         &[Duty::WaitBeforeApply, Duty::LimitSenders],
+        // These need a whole period on an unreliable network. The same cases have them.
+        &[Duty::OutlastHeartbeats, Duty::SkipConflicts],
     ]
     .concat();
     let missing: Vec<&Duty> = Duty::ALL.iter().filter(|duty| !told.contains(duty)).collect();

@@ -100,6 +100,7 @@ impl ServerTracer {
             commit: state.commit.filter(|_| shows(Variables::COMMIT)),
             applied: state.applied.filter(|_| shows(Variables::COMMIT)),
             progress: if shows(Variables::PROGRESS) { state.progress } else { vec![] },
+            knows_timeout: shows(Variables::TIMEOUT),
             ..state
         }
     }
@@ -231,6 +232,7 @@ impl ServerTracer {
             applied: Some(inspection.last_applied),
             progress: progress.to_vec(),
             deadline: inspection.election_deadline,
+            knows_timeout: true,
         };
     }
 }

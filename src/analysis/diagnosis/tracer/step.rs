@@ -25,6 +25,8 @@ pub(in crate::analysis::diagnosis) struct RaftVariables {
     /// For each server of its group, if it leads.
     pub(in crate::analysis::diagnosis) progress: Vec<Progress>,
     pub(in crate::analysis::diagnosis) deadline: Option<Instant>,
+    /// If not, `deadline` moves whenever the timer restarts, but does not say when the timer ends.
+    pub(in crate::analysis::diagnosis) knows_timeout: bool,
 }
 
 impl RaftVariables {

@@ -77,7 +77,7 @@ fn one_fails_after_10_s_without_a_leader() {
     play(setup(), |t| async move {
         let failure = t.one(number(7), 3, Retry::Forbidden).await.expect_err("nobody leads");
         assert_eq!((failure.check, now(&t)), ("one", 10_000));
-        assert!(sentences(&failure.facts())[1].contains("ever claimed to lead"), "{:?}", sentences(&failure.facts()));
+        assert!(sentences(&failure.facts())[2].contains("ever claimed to lead"), "{:?}", sentences(&failure.facts()));
         let asked = asked();
         assert_eq!(asked.len(), 3 * 200, "three servers, twenty rounds per second");
         assert_eq!(asked[..4], [(0, S1), (0, S2), (0, S0), (50, S1)]);
@@ -105,8 +105,10 @@ fn one_without_retry_fails_after_two_seconds() {
         let failure = t.one(number(7), 3, Retry::Forbidden).await.expect_err("nobody applies anything");
         assert_eq!((failure.check, now(&t), failure.servers.clone()), ("one", 2_000, vec![S1]));
         assert_eq!(asked(), [(0, S1)]);
-        let attempt = "at 000.000000 S1 accepted it at index 1 in term 4; applied there by no server";
-        assert_eq!(sentences(&failure.facts())[1], attempt);
+        let attempt =
+            "at 000.000000 S1 accepted it at index 1 in term 4; in the end, it was applied there by no server";
+        let limits = "the tester waited for 2.0 s, and allows 2 s for each attempt";
+        assert_eq!(sentences(&failure.facts())[1..3], [limits, attempt]);
     });
 }
 
@@ -152,7 +154,7 @@ fn one_requires_the_expected_number_of_servers() {
         accept(|index, command| deliver(S1, ApplyMsg::Command { index, command }));
         assert_eq!(t.one(number(7), 1, Retry::Forbidden).await, Ok(1));
         let failure = t.one(number(8), 2, Retry::Forbidden).await.expect_err("only S1 applies it");
-        assert!(sentences(&failure.facts())[1].ends_with("applied there by [S1]"), "{:?}", sentences(&failure.facts()));
+        assert!(sentences(&failure.facts())[2].ends_with("applied there by [S1]"), "{:?}", sentences(&failure.facts()));
     });
 }
 
@@ -196,7 +198,10 @@ fn wait_fails_after_thirty_pauses() {
         apply(S0, 1, 17);
         let failure = t.wait(1, 2, None).await.expect_err("only S0 applies it");
         assert_eq!((failure.check, now(&t)), ("wait", 30_710));
-        assert_eq!(sentences(&failure.facts()), ["only 1 servers have applied index 1; 2 should have applied it"]);
+        assert_eq!(
+            sentences(&failure.facts()),
+            ["only 1 servers have applied index 1; 2 should have applied it", "the tester waited for 30.8 s"]
+        );
     });
 }
 

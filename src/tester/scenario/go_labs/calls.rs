@@ -95,14 +95,23 @@ impl Tester {
         self.random(|random| (0..count).map(|_| char::from(b'a' + random.below(26) as u8)).collect())
     }
 
-    /// Returns the live heap of the single server and of its clerks together.
-    pub(super) async fn heap(&self) -> u64 {
-        self.deployment().heaps().await.into_iter().sum()
+    /// Returns the live heap of the single server, and that of its clerks.
+    pub(super) async fn heap(&self) -> [u64; 2] {
+        self.deployment().heaps().await
     }
 
-    pub(super) fn expect_growth(&self, [before, after]: [u64; 2], allowed: u64) -> Step {
-        let bytes = after.saturating_sub(before);
-        self.require(bytes <= allowed, Check::Memory, &[], || Fact::HeapGrew { bytes, allowed })
+    /// The limit applies to both heaps together, because the course's tester has them in one process.
+    pub(super) fn expect_growth(&self, [before, after]: [[u64; 2]; 2], allowed: u64) -> Step {
+        let bytes = after.iter().sum::<u64>().saturating_sub(before.iter().sum());
+        if bytes <= allowed {
+            return Ok(());
+        }
+        let [server, clerks] = [0, 1].map(|side| after[side].saturating_sub(before[side]));
+        self.fail_check(
+            Check::Memory,
+            vec![],
+            vec![Fact::HeapGrew { bytes, allowed }, Fact::HeapsGrew { server, clerks }],
+        )
     }
 
     pub(super) async fn clerks(&self, count: usize) -> Vec<Client> {

@@ -27,7 +27,7 @@ pub(in crate::tester::scenario) async fn concurrent(t: Tester) -> Step {
 pub(in crate::tester::scenario) async fn memory(t: Tester) -> Step {
     let is_shared = t.has(TestVariant::OneProcess);
     let (count, bytes_each) = if is_shared { (100_000, 200) } else { (20_000, 10) };
-    let heap = async || if is_shared { t.heap().await } else { t.deployment().heaps().await[0] };
+    let heap = async || if is_shared { t.heap().await } else { [t.heap().await[0], 0] };
     let (clerks, value) = (t.clerks(count).await, t.letters(1_000));
     for clerk in &clerks {
         t.expect_error(&clerk.put_versioned("k", "", 1).await, &[InvocationResult::NO_KEY])?;

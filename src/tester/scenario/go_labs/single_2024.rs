@@ -74,7 +74,7 @@ pub(in crate::tester::scenario) async fn one_key(t: Tester) -> Step {
 }
 
 /// Returns two clerks, the heap so far, and a value of 10 MiB.
-async fn large(t: &Tester) -> ([Client; 2], u64, String) {
+async fn large(t: &Tester) -> ([Client; 2], [u64; 2], String) {
     let clerks = [t.deployment().clerk().await, t.deployment().clerk().await];
     (clerks, t.heap().await, t.letters(1 << 10).repeat(10 << 10))
 }

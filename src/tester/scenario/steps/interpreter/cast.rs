@@ -88,13 +88,15 @@ impl StepRunner {
     }
 
     async fn find_new_leader(&self) -> Outcome<ServerId> {
+        let began = self.t.now();
         for _ in 0..LOOKS {
             let leader = self.t.check_one_leader().await?;
             if term_of(&self.t, leader) > self.term() {
                 return Ok(self.found(leader));
             }
         }
-        self.t.fail_check(Check::OneLeader, vec![], vec![Fact::NoLaterLeader { term: self.term(), looks: LOOKS }])
+        let evidence = vec![Fact::NoLaterLeader { term: self.term(), looks: LOOKS }, self.t.waited(began, None)];
+        self.t.fail_check(Check::OneLeader, vec![], evidence)
     }
 
     fn term(&self) -> Term {

@@ -83,11 +83,10 @@ impl StepRunner {
         let applied = if limit.is_some() || t.profile().adds_own_entries {
             // If servers have applied different commands, this ends the wait, and the next line fails.
             let is_applied = || t.n_committed(t.index_of_command(number)).map_or(true, |(count, _)| count >= expected);
+            let began = t.now();
             until(t, self.time(limit, WAIT), is_applied).await;
             index = t.index_of_command(number);
-            let (servers, applied) = t.n_committed(index)?;
-            t.require(servers >= expected, Check::Wait, &[], || Fact::AppliedByTooFew { servers, index, expected })?;
-            applied
+            t.applied_by_now(index, expected, began)?
         } else {
             t.wait(index, expected, None).await?
         };
