@@ -118,7 +118,7 @@ fn mistakes_around_the_state_machine_lead_to_their_functions() {
     solution.0.write("mine.toml", "time_limit_s = 5\n[[test]]\nname = 'own'\nservers = 1\nsteps = 'put \"k\" \"a\"'\n");
     let cases = [
         ("mine.toml", "but its handler went on waiting", "in answer"),
-        ("kv-copies-and-snapshots", "took the snapshot through index", "in apply"),
+        ("kv-copies-and-snapshots", "the last condition for the snapshot through index", "in apply"),
         ("kv-one-partition", "but had applied another command at its index", "in Submit"),
     ];
     for (test, says, function) in cases {

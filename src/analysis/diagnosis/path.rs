@@ -1,7 +1,7 @@
 //! Finds lines among all statements that a step has run. These show where it went instead of doing its duty.
 
 use super::explainer::StepLocator;
-use super::standstill::{Obstacle, Refusals};
+use super::standstill::Obstacle;
 use super::tracer::ServerStep;
 use super::words::{field_name, name, occasion};
 use crate::lang::source::SourceLine;
@@ -156,7 +156,8 @@ impl StepLocator<'_> {
     /// Chooses the statement with which a follower has computed its hint. Equal values can be a coincidence, so the leader must
     /// also have read that field, and not only to compare or print it.
     pub(super) fn hint(&self, handler: &ServerStep, call: RpcCall) -> Option<CandidateLine> {
-        let Obstacle::Refusals(Refusals { hint: Some(field), .. }) = &self.standstill?.obstacle else { return None };
+        let Obstacle::Refusals(refusals) = &self.standstill?.obstacle else { return None };
+        let field = refusals.hint.as_ref()?;
         let leader = self.steps.iter().rfind(|step| step.received_replies().any(|rpc| rpc.call == call))?;
         let copies = |line: &SourceLine<'_>| line.syntax.reads.contains(field) && !line.compares();
         self.path(leader, |access| self.line_is(&access.stack[0], copies)).first()?;

@@ -147,7 +147,7 @@ impl<'a> FollowerProgress<'a> {
         let (follower, applied) = (self.server, self.applied);
         match accepted().filter_map(|answer| answer.rpc.last_index()).max() {
             Some(confirmed) => {
-                let commit = accepted().filter_map(|answer| commit_of(&answer)).max().unwrap_or(0);
+                let commit = accepted().filter_map(commit_of).max().unwrap_or(0);
                 Fact::FollowersStopped { followers: vec![follower], confirmed, commit, applied }
             }
             None => {

@@ -42,7 +42,7 @@ pub(super) enum Obstacle {
     /// Elections ended each leadership early.
     Interruptions,
     /// A follower that the test needs did not find where its log matches the leader's.
-    Refusals(Refusals),
+    Refusals(Box<Refusals>),
     /// A leader had enough time until this instant, so the command got stuck between `Start` and the services.
     LastingLeader {
         until: Instant,
@@ -80,7 +80,7 @@ impl Standstill {
 
         let has_several_flaws = refusals.is_some() && is_interrupted && depositions.len() >= elections::OFTEN;
         let obstacle = match (refusals, lasting) {
-            (Some(refusals), _) => Obstacle::Refusals(refusals),
+            (Some(refusals), _) => Obstacle::Refusals(Box::new(refusals)),
             (None, Some(&Reign { to, .. })) => Obstacle::LastingLeader { until: to },
             (None, None) if is_interrupted => Obstacle::Interruptions,
             (None, None) => Obstacle::NoLeader,
