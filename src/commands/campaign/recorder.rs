@@ -23,7 +23,7 @@ pub(crate) struct CampaignRecorder {
     pub(crate) results: ResultWriter,
     pub(crate) history: HistoryStore,
     pub(crate) tracker: ProblemTracker,
-    pub(crate) json: Option<JsonLinesWriter<Box<dyn io::Write>>>,
+    pub(crate) json: Option<JsonLinesWriter>,
     /// Number of runs that an earlier command has stored.
     pub(crate) before: u64,
     /// Whether a trace, a result or a report could not be written.

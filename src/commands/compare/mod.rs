@@ -16,7 +16,7 @@ pub(crate) fn run(args: &CompareArgs) -> Result<Exit, CommandError> {
         baseline::compare_stored(paths, [&names[0], &names[1]], args.gate.as_deref(), args.allow_known)?;
     let replay = ReplayCommand::of_this_program(&manifest.options);
     if args.message_format == MessageFormat::Json {
-        JsonLinesWriter::new(std::io::stdout(), replay.clone()).comparison(&comparison);
+        JsonLinesWriter::new(Box::new(std::io::stdout()), replay.clone()).comparison(&comparison);
     }
     let text = comparison_text(&comparison, args.verbose, args.quiet, &replay);
     console::say(&text);

@@ -31,7 +31,7 @@ pub(crate) fn run(args: &MergeArgs) -> Result<Exit, CommandError> {
     let replay = ReplayCommand::of_this_program(&merged.manifest.options);
     let verdict = Verdict::of_runs(&summary);
     if args.message_format == MessageFormat::Json {
-        JsonLinesWriter::new(std::io::stdout(), replay.clone()).write_summary(&summary, &verdict);
+        JsonLinesWriter::new(Box::new(std::io::stdout()), replay.clone()).write_summary(&summary, &verdict);
     }
     let verbosity = Verbosity { is_quiet: args.quiet, is_verbose: args.verbose, shows_progress: false };
     let rules = merged.manifest.rule_set().unwrap_or(RuleSet::ALL);

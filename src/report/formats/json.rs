@@ -20,15 +20,15 @@ use crate::tester::rules::{Severity, severity};
 
 /// Writes JSON lines for another program. After an error, writes nothing more. The campaign still continues, because
 /// its exit code matters.
-pub(crate) struct JsonLinesWriter<W> {
-    output: W,
+pub(crate) struct JsonLinesWriter {
+    output: Box<dyn Write>,
     replay: ReplayCommand,
     error: Option<io::Error>,
 }
 
-impl<W: Write> JsonLinesWriter<W> {
+impl JsonLinesWriter {
     /// Creates a writer of lines to `output`.
-    pub(crate) fn new(output: W, replay: ReplayCommand) -> JsonLinesWriter<W> {
+    pub(crate) fn new(output: Box<dyn Write>, replay: ReplayCommand) -> JsonLinesWriter {
         JsonLinesWriter { output, replay, error: None }
     }
 
