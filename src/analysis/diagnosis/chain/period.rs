@@ -73,6 +73,9 @@ impl ProgressChain<'_> {
             std::cmp::Reverse(elected.map(|elected| turn.at.since(elected.at.max(standstill.since))))
         });
         let mut links = Vec::from_iter(turns.into_iter().filter_map(|turn| self.through(turn).disturbance_at(turn)));
+        // A leader must give up its role when it hears of a later term, so that step is no cause.
+        let hears_of_later_term = |step: &ServerStep| step.before.term < step.after.term && !step.inputs.is_empty();
+        links.retain(|link| link.duty != Duty::KeepLeading || !hears_of_later_term(&link.step));
         let votes = period().flat_map(|step| step.received_replies().map(move |rpc| (step, rpc)));
         let votes = votes.filter(|(_, rpc)| rpc.is_for_votes());
         links.extend(votes.filter_map(|(step, rpc)| self.uncounted_votes(step, rpc)).take(EXAMINED));
