@@ -163,8 +163,12 @@ impl StepLocator<'_> {
         self.path(leader, |access| self.line_is(&access.stack[0], copies)).first()?;
         let writes = self.path(handler, |access| self.line_is(&access.stack[0], |line| line.names_field(field)));
         let write = writes.iter().find(|(access, _)| access.usage == AccessKind::Writes).or(writes.first());
-        let stack = write.map(|(_, stack)| *stack).or_else(|| Some(&handler.message(call)?.act.stack))?;
-        choice(stack, format!("{} computed {field} here, and its leader continued at that index", handler.server))
+        let (stack, verb) = match write {
+            Some((_, stack)) => (*stack, "computed"),
+            // No line of the handler names the field, so only the place of its reply is known.
+            None => (&handler.message(call)?.act.stack[..], "answered with"),
+        };
+        choice(stack, format!("{} {verb} {field} here, and its leader continued at that index", handler.server))
     }
 
     /// Returns the function that does the work of another one, if that only calls it.

@@ -31,11 +31,9 @@ impl<'a> StepLocator<'a> {
         let (settled, through, decoder) = difference.after_snapshot()?;
         let Some(decoder) = decoder.first() else {
             if self.service?.paths.installed.contains(&(settled.server, through)) {
-                // No decoder has run, so the last condition has skipped it.
+                // raftlab has seen no decoder run, so the last condition has probably skipped the snapshot.
                 let path = self.path_of(settled.server, GoroutineWork::Entry(through));
-                let says = format!(
-                    "this was the last condition for the snapshot through index {through}, which the service never decoded"
-                );
+                let says = format!("this was the last condition for the snapshot through index {through}");
                 let took = format!("the service took the snapshot through index {through} from Raft");
                 let condition = self.at_last(&path, SourceLine::compares, settled.at, &says);
                 return condition.or_else(|| self.at_taker(settled.at, &took));

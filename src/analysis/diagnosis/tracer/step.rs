@@ -25,7 +25,8 @@ pub(in crate::analysis::diagnosis) struct RaftVariables {
     /// For each server of its group, if it leads.
     pub(in crate::analysis::diagnosis) progress: Vec<Progress>,
     pub(in crate::analysis::diagnosis) deadline: Option<Instant>,
-    /// If not, `deadline` moves whenever the timer restarts, but does not say when the timer ends.
+    /// Whether `deadline` is when the timer ends. If the code only stores when it last heard from a leader, `deadline` just
+    /// shows that the timer has restarted.
     pub(in crate::analysis::diagnosis) knows_timeout: bool,
 }
 
