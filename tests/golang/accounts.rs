@@ -368,3 +368,15 @@ fn refused_votes() {
     let solution = Solution::new().with("raft/election.go", "if rf.mayVote(args) {", "if !rf.mayVote(args) {");
     assert_account(&solution, "3A/initial-election -n 1", &["period-without-leader", "most-votes"]);
 }
+
+#[test]
+fn election_counts_although_the_candidate_asks_nobody() {
+    let solution =
+        Solution::new().with("raft/election.go", "if peer == rf.me {", "if peer == rf.me || len(rf.peers) == 4 {");
+    solution.0.write("mine.toml", "[[test]]\nname = 'own'\nservers = 4\nsteps = 'let first = leader'\n");
+    let ended = solution.line("test mine.toml -n 1 --rules none --traces none --message-format json");
+    ended.says(1, &["not written yet: elections"]);
+    let elections = ended.json_of("summary")[0]["problems"][0]["account"][0]["elections"].as_u64();
+    // Each server times out after 600 ms at the latest, and the tester waits for 4.5 s or more.
+    assert!(elections >= Some(7), "{}", ended.stderr);
+}

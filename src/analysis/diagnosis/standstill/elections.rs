@@ -23,7 +23,8 @@ pub(super) struct Deposition {
 /// Returns the first fact of each account.
 pub(super) fn leadership(record: &PeriodRecord, longest: Option<&Reign>) -> Fact {
     let time_ms = millis(record.wait.length());
-    let elections = BTreeSet::from_iter(record.elections.iter().map(|election| election.term)).len();
+    let asked_in = record.elections.iter().map(|election| election.term);
+    let elections = BTreeSet::from_iter(asked_in.chain(record.new_terms.iter().copied())).len();
     match longest {
         None => Fact::PeriodWithoutLeader { time_ms, elections },
         Some(reign) if reign.length() == record.wait.length() => {

@@ -203,6 +203,10 @@ pub(super) fn facts(record: &PeriodRecord, followers: &[FollowerProgress<'_>], l
         let applied = record.servers[&reign.leader].applied;
         facts.push(Fact::WaitedForIndex { index, leader: reign.leader, applied });
     }
+    // raftlab may not recognise this solution's requests, so it cannot say that a follower answered none.
+    if record.answers.is_empty() {
+        return facts;
+    }
     for follower in followers.iter().filter(|one| one.refusals.is_none() && one.server != reign.leader) {
         let fact = follower.under(reign);
         if !facts.iter_mut().any(|known| join(known, &fact)) {

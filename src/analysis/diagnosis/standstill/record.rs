@@ -81,6 +81,8 @@ pub(in crate::analysis::diagnosis) struct PeriodRecord {
     pub(super) servers: BTreeMap<ServerId, ServerRecord>,
     pub(super) reigns: Vec<Reign>,
     pub(super) elections: Vec<Election>,
+    /// The terms that a connected server was the first to enter. Such a server campaigns, even if it then asks nobody.
+    pub(super) new_terms: Vec<Term>,
     pub(super) answers: Vec<Answer>,
     /// The times between two requests of a leader to the same follower.
     gaps: Vec<Duration>,
@@ -103,6 +105,7 @@ impl PeriodRecord {
             wait,
             reigns: Vec::new(),
             elections: Vec::new(),
+            new_terms: Vec::new(),
             answers: Vec::new(),
             gaps: Vec::new(),
             requests: BTreeMap::new(),
@@ -258,6 +261,10 @@ impl Sink for PeriodRecord {
             }
             TraceEvent::Started { server } => self.change(server.server, at, |server| server.applied = 0),
             TraceEvent::StateChanged { server, term, is_leader } => {
+                let is_connected = self.servers.get(&server.server).is_some_and(|server| server.is_connected);
+                if at >= self.wait.since && is_connected && self.servers.values().all(|known| known.term < term) {
+                    self.new_terms.push(term);
+                }
                 self.change(server.server, at, |server| (server.term, server.leads) = (term, is_leader));
             }
             TraceEvent::Applied { server: life, index, .. }
