@@ -38,9 +38,9 @@ fn pick<'a>(seed: Seed, name: &str, values: impl Iterator<Item = &'a str>) -> &'
 }
 
 /// Returns `choices.go` with the values of a seed.
-fn choices(seed: Seed) -> String {
+pub(super) fn choices(seed: Seed) -> String {
     let drawn = |line: &str| match line.split_once(" = ").zip(line.split_once(" // ")) {
-        Some(((name, _), (_, values))) => format!("{name} = {}\n", pick(seed, name.trim(), values.split(" | "))),
+        Some(((name, _), (_, values))) => format!("{} = {}\n", name.trim_end(), pick(seed, name.trim(), values.split(" | "))),
         None => format!("{line}\n"),
     };
     include_str!("designs/choices.go").lines().map(drawn).collect()
@@ -64,16 +64,18 @@ impl Solution {
             )
     }
 
-    fn keep(&self, number: u64) {
+    pub(super) fn keep(&self, name: &str) {
         if let Some(folder) = std::env::var_os("DESIGNS_OUT") {
-            common::copy_all(&self.0.path("src"), &Path::new(&folder).join(number.to_string()));
+            common::copy_all(&self.0.path("src"), &Path::new(&folder).join(name));
         }
     }
 
     /// Returns drawn services of 2026 on a drawn Raft.
     fn with_drawn_services(seed: Seed) -> Solution {
         // The services' tests demand that a command does not wait for the next heartbeat.
-        let raft = Solution::with_design(&choices(seed).replace("sender = \"nothing\"", "sender = \"Start\""))
+        let choices = choices(seed).replace("sender = \"nothing\"", "sender = \"Start\"");
+        // A service may call `Start` with its own lock, which it also needs to take a command from the applier.
+        let raft = Solution::with_design(&choices.replace("appliesLocked = true", "appliesLocked = false"))
             .renamed(
                 "ApplyMsg is the course's.\ntype ApplyMsg struct",
                 "\ntype ApplyMsg = raftapi.ApplyMsg\ntype Persister = tester.Persister\ntype _ struct",
@@ -116,7 +118,7 @@ fn sweep_more_designs() {
     assert_designs_pass("4..200");
 }
 
-fn range(seeds: &str) -> Range<u64> {
+pub(super) fn range(seeds: &str) -> Range<u64> {
     let (first, end) = seeds.split_once("..").expect("DESIGNS is a range");
     let numbers = first.parse().expect("it is a number")..end.parse().expect("it is a number");
     assert!(!Range::is_empty(&numbers));
@@ -129,7 +131,7 @@ fn assert_designs_pass(seeds: &str) {
         let (seed, choices) = (Seed(number), choices(Seed(number)));
         let solution = Solution::with_design(&choices);
         let solution = if number % 2 == 1 { solution.in_style(number) } else { solution };
-        solution.keep(number);
+        solution.keep(&number.to_string());
         let drawn = DRAWN_TESTS.map(|names| pick(seed, names, names.split(' '))).join(" ");
         let ended =
             solution.test(&format!("{TESTS} {drawn} --seed {number} -j 1 --verdict-only --message-format json"));
@@ -168,7 +170,7 @@ fn assert_services_pass(seeds: &str) {
     let mut failures = Vec::new();
     for number in range(seeds) {
         let solution = Solution::with_drawn_services(Seed(number));
-        solution.keep(number);
+        solution.keep(&number.to_string());
         let tests = SERVICE_TESTS[number as usize % SERVICE_TESTS.len()];
         let ended = solution.test(&format!("{tests} --seed {number} -j 1 --verdict-only"));
         if ended.code != Some(0) {

@@ -10,6 +10,7 @@ mod common;
 mod concurrency;
 mod course_verdicts;
 mod coverage;
+mod design_matrix;
 mod designs;
 mod diagram;
 mod duties;

@@ -12,6 +12,15 @@ const (
 	retry           = "nothing" // "nothing" | "rejection" | "missing entries"
 	retriesFailure  = false     // false | true
 	announcesCommit = false     // false | true
+	// Whether each request has its own goroutine, or one goroutine for each peer waits for the reply or a timeout.
+	calls = "parallel" // "parallel" | "one per peer"
+	// Whether a leader sends its snapshot as soon as it has compacted a follower's next entry, or first asks the follower.
+	snapshotSent = "unasked" // "unasked" | "unasked" | "after a refusal"
+
+	// Where a follower that refuses entries tells the leader to go on.
+	hint = "commit index" // "commit index" | "first of the term"
+	// What a follower does with entries that begin within its snapshot.
+	compactedPrev = "merges" // "merges" | "refuses"
 
 	timer = "deadline" // "deadline" | "last heard" | "Timer" | "flag" | "ticks"
 
@@ -39,6 +48,10 @@ const (
 	commit  = "sort" // "sort" | "count"
 	applier = "Cond" // "Cond" | "channel" | "polling"
 	batch   = 1      // 1 | 1000
+	// Whether the applier holds the lock while it sends. Snapshot then leaves its work to a goroutine, to avoid a deadlock.
+	appliesLocked = false // false | false | false | true
+	// Which goroutine gives an installed snapshot to the service.
+	snapshotDeliverer = "applier" // "applier" | "handler"
 )
 
 const hasDummy = wantsDummy || base != "fields"

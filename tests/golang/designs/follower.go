@@ -54,17 +54,36 @@ func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply
 	case !isCurrent:
 	case extraEntry == "newest" && args.Extra.Term > rf.currentTerm:
 		panic("a leader has an entry of a later term")
+	case prev < rf.baseIndex() && compactedPrev == "refuses":
+		reply.ConflictIndex = rf.baseIndex() + 1
 	case prev < rf.baseIndex() || rf.has(prev, prevTerm):
 		rf.merge(prev, args.Entries)
 		rf.commitThrough(min(args.LeaderCommit, prev+len(args.Entries)))
 		reply.Success = true
 	default:
-		reply.ConflictIndex = rf.commitIndex + 1
+		reply.ConflictIndex = rf.conflictIndex(prev)
 	}
+}
+
+func (rf *Raft) conflictIndex(prev int) int {
+	if hint == "commit index" {
+		return rf.commitIndex + 1
+	}
+	if prev > rf.lastIndex() {
+		return rf.lastIndex() + 1
+	}
+	first := prev
+	for first > rf.commitIndex+1 && rf.termAt(first-1) == rf.termAt(prev) {
+		first--
+	}
+	return first
 }
 
 // InstallSnapshot is the handler of Figure 13.
 func (rf *Raft) InstallSnapshot(args *InstallSnapshotArgs, reply *InstallSnapshotReply) {
+	if snapshotDeliverer == "handler" {
+		defer rf.deliver()
+	}
 	rf.mu.Lock()
 	defer rf.endHandler()
 	if rf.follow(args.Term) && args.LastIncludedIndex > rf.commitIndex {

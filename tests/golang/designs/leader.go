@@ -9,6 +9,12 @@ const pause = interval * time.Millisecond
 
 // startSenders starts the loops that last as long as the server.
 func (rf *Raft) startSenders() {
+	if calls == "one per peer" {
+		for range rf.peers {
+			rf.requests = append(rf.requests, make(chan bool, 1))
+		}
+		rf.eachPeer(func(peer int) { go rf.sendInTurn(peer) })
+	}
 	if heartbeats == "per server" {
 		go func() {
 			for ; !rf.dead.Load(); time.Sleep(pause) {
@@ -31,6 +37,7 @@ func (rf *Raft) startSenders() {
 func (rf *Raft) lead() {
 	rf.role = leader
 	rf.nextIndex, rf.matchIndex = make([]int, len(rf.peers)), make([]int, len(rf.peers))
+	rf.hasRefused = make([]bool, len(rf.peers))
 	rf.eachPeer(func(peer int) { rf.nextIndex[peer] = rf.lastIndex() + 1 })
 	switch heartbeats {
 	case "per term":
@@ -80,7 +87,29 @@ func (rf *Raft) replicate(peer int) {
 	}
 }
 
+// sendInTurn makes all calls to a peer. A lost call can take seconds to fail, so it only waits for one heartbeat interval.
+func (rf *Raft) sendInTurn(peer int) {
+	for <-rf.requests[peer] && !rf.dead.Load() {
+		rf.mu.Lock()
+		if rf.role != leader {
+			rf.mu.Unlock()
+			continue
+		}
+		call, returned := rf.request(peer), make(chan bool, 1)
+		rf.mu.Unlock()
+		go func() { returned <- call() }()
+		select {
+		case <-returned:
+		case <-time.After(pause):
+		}
+	}
+}
+
 func (rf *Raft) send(peer int) {
+	if calls == "one per peer" {
+		signal(rf.requests[peer])
+		return
+	}
 	call := rf.request(peer)
 	go func() {
 		if !call() && retriesFailure && !rf.dead.Load() {
@@ -91,6 +120,10 @@ func (rf *Raft) send(peer int) {
 
 // request returns a function that makes the next call, and tells whether a reply has come.
 func (rf *Raft) request(peer int) func() bool {
+	if snapshotSent == "after a refusal" && !rf.hasRefused[peer] {
+		rf.nextIndex[peer] = max(rf.nextIndex[peer], rf.baseIndex()+1)
+	}
+	rf.hasRefused[peer] = false
 	term, prev, last := rf.currentTerm, rf.nextIndex[peer]-1, rf.lastIndex()
 	if index := rf.baseIndex(); prev < index {
 		args := InstallSnapshotArgs{term, index, rf.termAt(index), rf.snapshot}
@@ -140,8 +173,9 @@ func (rf *Raft) hear(peer, term, prev, last int, reply AppendEntriesReply) {
 		} else if retry == "missing entries" && last < rf.lastIndex() {
 			rf.send(peer)
 		}
-	case !reply.Success && prev+1 == rf.nextIndex[peer] && prev > rf.matchIndex[peer]:
+	case !reply.Success && prev+1 == rf.nextIndex[peer] && (prev > rf.matchIndex[peer] || reply.ConflictIndex > prev):
 		rf.nextIndex[peer] = max(reply.ConflictIndex, rf.matchIndex[peer]+1)
+		rf.hasRefused[peer] = true
 		if retry != "nothing" {
 			rf.send(peer)
 		}

@@ -83,6 +83,14 @@ func (rf *Raft) compact(index, term int, snapshot []byte) {
 
 // Snapshot replaces the entries through index.
 func (rf *Raft) Snapshot(index int, snapshot []byte) {
+	if appliesLocked {
+		go rf.takeSnapshot(index, snapshot)
+	} else {
+		rf.takeSnapshot(index, snapshot)
+	}
+}
+
+func (rf *Raft) takeSnapshot(index int, snapshot []byte) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
 	if index > max(rf.baseIndex(), rf.lastIncludedIndex) {

@@ -49,6 +49,7 @@ type Raft struct {
 	lastApplied int
 	nextIndex   []int
 	matchIndex  []int
+	hasRefused  []bool
 
 	deadline  time.Time
 	lastHeard time.Time
@@ -60,6 +61,11 @@ type Raft struct {
 	commands    chan bool
 	hasCommits  *sync.Cond
 	commits     chan bool
+	requests    []chan bool
+
+	// deliveryMu keeps the messages in order if a handler sends some of them.
+	deliveryMu sync.Mutex
+	applyCh    chan ApplyMsg
 
 	statsMu sync.Mutex
 	changes int
@@ -69,14 +75,15 @@ type Raft struct {
 func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan ApplyMsg) *Raft {
 	rf := &Raft{peers: peers, persister: persister, me: me, commands: make(chan bool, 100), commits: make(chan bool, 1)}
 	rf.hasCommands, rf.hasCommits = sync.NewCond(&rf.mu), sync.NewCond(&rf.mu)
+	rf.applyCh = applyCh
 	rf.restore()
 	if timer == "Timer" {
 		rf.alarm = time.NewTimer(timeout())
 	}
 	rf.restartTimer()
-	go rf.watchTimer()
-	go rf.apply(applyCh)
 	rf.startSenders()
+	go rf.watchTimer()
+	go rf.apply()
 	return rf
 }
 
@@ -160,26 +167,46 @@ func (rf *Raft) commitThrough(index int) {
 	}
 }
 
-func (rf *Raft) apply(applyCh chan ApplyMsg) {
+func (rf *Raft) apply() {
 	for !rf.dead.Load() {
-		messages := rf.takeCommitted()
-		for _, message := range messages {
-			applyCh <- message
+		if rf.deliver() {
+			continue
 		}
-		if len(messages) == 0 && applier == "channel" {
+		switch applier {
+		case "Cond":
+			rf.mu.Lock()
+			for rf.lastApplied == rf.commitIndex {
+				rf.hasCommits.Wait()
+			}
+			rf.mu.Unlock()
+		case "channel":
 			<-rf.commits
-		} else if len(messages) == 0 {
+		case "polling":
 			time.Sleep(tick)
 		}
 	}
 }
 
-func (rf *Raft) takeCommitted() (messages []ApplyMsg) {
-	rf.mu.Lock()
-	defer rf.mu.Unlock()
-	for applier == "Cond" && rf.lastApplied == rf.commitIndex {
-		rf.hasCommits.Wait()
+// deliver gives the next messages to the service, and returns whether there were any.
+func (rf *Raft) deliver() bool {
+	if snapshotDeliverer == "handler" {
+		rf.deliveryMu.Lock()
+		defer rf.deliveryMu.Unlock()
 	}
+	rf.mu.Lock()
+	messages := rf.takeCommitted()
+	if appliesLocked {
+		defer rf.mu.Unlock()
+	} else {
+		rf.mu.Unlock()
+	}
+	for _, message := range messages {
+		rf.applyCh <- message
+	}
+	return len(messages) > 0
+}
+
+func (rf *Raft) takeCommitted() (messages []ApplyMsg) {
 	if index := rf.baseIndex(); rf.lastApplied < index {
 		rf.lastApplied = index
 		return []ApplyMsg{{SnapshotValid: true, Snapshot: rf.snapshot, SnapshotTerm: rf.termAt(index), SnapshotIndex: index}}
