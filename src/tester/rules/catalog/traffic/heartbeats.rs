@@ -167,8 +167,15 @@ impl PeerTraffic {
     }
 }
 
-/// When a request was sent, and how long the sender has computed.
-type SendTime = (Instant, ComputeTime);
+/// When a request was sent.
+#[derive(Clone, Copy)]
+struct SendTime {
+    at: Instant,
+    /// The same instant without the sender's stalls. The rounds for earlier commands wait in a stalled goroutine.
+    unstalled: Instant,
+    /// How long the sender has computed.
+    computed: ComputeTime,
+}
 
 impl HeartbeatRate {
     /// Returns the most heartbeats that a leader has sent to one peer in a second.
@@ -205,7 +212,7 @@ impl HeartbeatRate {
 
     fn appended(
         &mut self,
-        (at, computed): SendTime,
+        SendTime { at, unstalled, computed }: SendTime,
         call: RpcCall,
         (term, entries): (Term, usize),
         (prev_log_index, leader_commit): (Index, Index),
@@ -223,7 +230,7 @@ impl HeartbeatRate {
         }
         let is_heartbeat = peer.appended(call.number, prev_log_index, entries, leader_commit);
         // A leader that follows a fixed schedule has missed its heartbeats during a pause, and sends them all now.
-        if !is_heartbeat || peer.commands.take(at) || self.resumed == Some(at) {
+        if !is_heartbeat || peer.commands.take(unstalled) || self.resumed == Some(at) {
             return Ok(());
         }
         let tenure = self.tenures.of(call.from.server);
@@ -251,15 +258,15 @@ impl HeartbeatRate {
         }
     }
 
-    fn accepted(&mut self, at: Instant, server: Incarnation, term: Term, index: Index) {
+    fn accepted(&mut self, unstalled: Instant, server: Incarnation, term: Term, index: Index) {
         let tenure = self.tenure(server.server);
         if tenure.enter(server.life, term) {
             tenure.accepted = index;
-            tenure.commands.add(at);
+            tenure.commands.add(unstalled);
             for peer in tenure.peers.values_mut() {
                 peer.is_behind = true;
                 peer.heartbeats.clear();
-                peer.commands.add(at);
+                peer.commands.add(unstalled);
             }
         }
     }
@@ -333,13 +340,16 @@ impl Checker for HeartbeatRate {
                 if call.kind == RpcKind::AppendEntries {
                     world.count_judged();
                 }
-                return self.sent((at, computed), call, description);
+                let unstalled = world.stalls().of(call.from.server).read(at);
+                return self.sent(SendTime { at, unstalled, computed }, call, description);
             }
             TraceEvent::ReplyDelivered { call, description } => self.replied(at, call, description),
             // A call to an unreachable server only fails later.
             TraceEvent::Lost { loss: LossReason::Unreachable { .. }, .. } => {}
             TraceEvent::CallFailed { call } | TraceEvent::Lost { call, .. } => self.failed(at, call),
-            TraceEvent::CommandAccepted { server, index, term, .. } => self.accepted(at, server, term, index),
+            TraceEvent::CommandAccepted { server, index, term, .. } => {
+                self.accepted(world.stalls().of(server.server).read(at), server, term, index);
+            }
             TraceEvent::StateChanged { server, term, is_leader } => self.reported(at, server, term, is_leader),
             TraceEvent::Crashed { server } => self.tenure(server.server).end(),
             TraceEvent::Resumed { .. } => self.resumed = Some(at),
@@ -556,6 +566,20 @@ mod tests {
         after_burst(1_310, 40).legal();
         after_burst(1_310, 41).violation();
         after_burst(1_311, 11).violation();
+    }
+
+    #[test]
+    fn excuse_of_a_command_outlasts_a_stall() {
+        let after_stall = |at: u64| {
+            let mut history = led();
+            history.heartbeat(0, 1, 1).at(310);
+            (1..=30).for_each(|index| _ = history.accept(0, index, 1, 7));
+            history.append(0, 1, 1, 0, 30, 0).stall(0).at(2_310).end_stall(0).at(at);
+            (0..30).for_each(|_| _ = history.append(0, 1, 1, 30, 0, 0));
+            history
+        };
+        after_stall(3_310).legal();
+        after_stall(3_311).violation();
     }
 
     #[test]
