@@ -312,6 +312,27 @@ fn only_a_promise_needs_a_durable_term() {
     }
 }
 
+/// S0 asks for votes in terms 1 and 2. Both requests wait in the queue of S1, which is already in term 2.
+#[test]
+fn refusal_of_a_queued_request_does_not_hide_the_next_vote() {
+    let run = run("quorum-certificate", "pause S1\nsleep 100 ms\nresume S1\nsleep 1 s", |env, input| {
+        match (env.id(), input) {
+            (1, Input::Tick(term @ (1 | 2))) => {
+                env.show(State::new(term.into(), 1, Role::Candidate, 0));
+                env.send(2, Meaning::Vote { term: term.into(), index: 0, log_term: 0 }, b"");
+            }
+            (2, Input::Tick(8)) => {
+                env.show(State::new(2, 1, Role::Follower, 0));
+                env.send(1, Meaning::VoteReply { term: 2, granted: false }, b"");
+                env.send(1, Meaning::VoteReply { term: 2, granted: true }, b"granted");
+            }
+            (1, Input::Message(data)) if data == "granted" => env.show(State::new(2, 1, Role::Leader, 0)),
+            _ => {}
+        }
+    });
+    assert_finds(&run, None);
+}
+
 #[test]
 fn restored_vote_must_have_been_asked_for() {
     let vote = Meaning::Vote { term: 1, index: 0, log_term: 0 };

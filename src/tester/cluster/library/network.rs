@@ -80,6 +80,14 @@ impl OpenRequests {
     fn take_answered(&mut self, to: Id, reply: Meaning) -> Option<(OpenRequest, bool)> {
         let fits = |open: &OpenRequest| open.from == to && self.is_seen(open) && reply.can_answer(open.meaning);
         let identified = self.open.iter().position(|open| fits(open) && reply.identifies(open.meaning));
+        if let Some(later) = identified.filter(|_| matches!(reply, Meaning::VoteReply { granted: false, .. })) {
+            // If both requests wait in the adapter's queue, this can be the refusal of the one from an older term. The rules
+            // must not miss the vote that then follows for the later request.
+            let is_queued_before = |open: &OpenRequest| fits(open) && open.since == self.open[later].since;
+            if let Some(earlier) = self.open.iter().take(later).position(is_queued_before) {
+                return Some((self.open.remove(earlier)?, false));
+            }
+        }
         let position = identified.or_else(|| self.open.iter().rposition(fits))?;
         let is_certain = identified.is_some() || self.open.iter().position(fits) == Some(position);
         Some((self.open.remove(position)?, is_certain))
