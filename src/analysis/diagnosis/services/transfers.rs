@@ -101,21 +101,21 @@ impl ServiceReplay {
 
     /// Returns a server of the group that the newest value of a key has reached last.
     fn holder_of(&self, key: &str, end: Instant) -> Option<Incarnation> {
-        let changes = self
-            .states
-            .changes
-            .iter()
-            .filter(|change| change.at <= end && change.field.value.is_some() && change.is_of_key(key));
+        let changes = self.states.changes.iter().filter(|change| change.at <= end && change.is_of_key(key));
         // A server that restarts or lags behind sets old values again.
         let mut highest = BTreeMap::new();
         let (mut value, mut holder) = (BTreeMap::new(), None);
         for change in changes {
             let group = self.states.group(change.server);
-            if highest.get(&group) < Some(&change.index) {
-                highest.insert(group, change.index);
-                if value.insert(group, change.field.hash) != Some(change.field.hash) {
-                    holder = Some(change.server);
-                }
+            if highest.get(&group) >= Some(&change.index) {
+                continue;
+            }
+            highest.insert(group, change.index);
+            if change.field.value.is_none() {
+                // A shard can come back with the value that it had when it left.
+                value.remove(&group);
+            } else if value.insert(group, change.field.hash) != Some(change.field.hash) {
+                holder = Some(change.server);
             }
         }
         holder
