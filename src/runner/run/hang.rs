@@ -14,6 +14,7 @@ use crate::sim::base::{ClientId, Instant, ServerId};
 use crate::sim::evidence::Fact;
 use crate::sim::trace::{ClientCall, ClientMessage, DeployedServers, LossReason, Sink, TraceEvent};
 use crate::tester::lab::Test;
+use crate::tester::scenario::TestVariant;
 
 /// How long nothing must be new if leaders execute and refuse the requests of all clients. Since 2025, a server does nothing
 /// by itself that could change its answer.
@@ -23,6 +24,9 @@ const REFUSED: Duration = Duration::from_secs(5);
 const ANSWERED: Duration = Duration::from_secs(30);
 const SILENT: Duration = Duration::from_secs(60);
 const USUAL_LIMIT: Duration = Duration::from_secs(120);
+
+/// The same in an optional test. Most solutions skip its challenge and hang, and the required tests need the time.
+const OPTIONAL: Duration = Duration::from_secs(10);
 
 /// A client that has had no answer for so long may wait for a timeout. The same goes for a call that takes so long to fail.
 const PAUSE: Duration = Duration::from_millis(500);
@@ -54,6 +58,7 @@ struct LastReplies {
 pub(super) struct HangDetector {
     surroundings: Box<dyn RunAccess>,
     has_passive_servers: bool,
+    is_optional: bool,
     group_size: usize,
     time_limit: Duration,
     /// Whether S0 works without Raft.
@@ -80,6 +85,7 @@ impl HangDetector {
         HangDetector {
             surroundings,
             has_passive_servers: test.lab().has_contracts(),
+            is_optional: test.has(TestVariant::Optional),
             group_size: test.servers.max(1),
             time_limit: test.time_limit,
             has_single_server: false,
@@ -154,7 +160,11 @@ impl HangDetector {
             return REFUSED;
         }
         let factor = self.time_limit.as_secs().div_ceil(USUAL_LIMIT.as_secs()).max(1);
-        let time = if all_get_answers { ANSWERED } else { SILENT };
+        let time = match (self.is_optional, all_get_answers) {
+            (true, _) => OPTIONAL,
+            (false, true) => ANSWERED,
+            (false, false) => SILENT,
+        };
         time.saturating_mul(u32::try_from(factor).unwrap_or(u32::MAX))
     }
 
@@ -163,7 +173,7 @@ impl HangDetector {
             return self.look(at);
         }
         self.overtime.add_request(bytes);
-        self.has_ended_run = self.overtime.is_over() && self.surroundings.end_run();
+        self.has_ended_run = (self.is_optional || self.overtime.is_over()) && self.surroundings.end_run();
     }
 
     fn look(&mut self, at: Instant) {
@@ -249,6 +259,7 @@ mod tests {
     /// Two clients ask S0 ten times a second.
     #[derive(Clone, Copy)]
     struct Story {
+        test: &'static str,
         services: ServiceEdition,
         tester_sleeps: bool,
         has_leader: bool,
@@ -260,6 +271,7 @@ mod tests {
     }
 
     const REFUSAL: Story = Story {
+        test: "kv-basic",
         services: ServiceEdition::Since2025,
         tester_sleeps: false,
         has_leader: true,
@@ -272,7 +284,7 @@ mod tests {
     /// Returns the second in which the story counts as a hang.
     fn hang(story: Story) -> Option<u64> {
         let lab = Lab::built_in(Edition::From2024, story.services);
-        let test = lab.tests().find(|test| test.info.name == "kv-basic").expect("there is such a test");
+        let test = lab.tests().find(|test| test.info.name == story.test).expect("there is such a test");
         let mut watch = HangDetector::new(test, Box::new(FakeTester { sleeps: story.tester_sleeps }));
         let server = Incarnation { server: ServerId::new(0), life: 1 };
         if !story.has_raft {
@@ -316,6 +328,13 @@ mod tests {
         assert_eq!(hang(Story { has_raft: false, ..REFUSAL }), Some(30));
         assert_eq!(hang(Story { services: ServiceEdition::Of2024, ..REFUSAL }), Some(30));
         assert_eq!(hang(Story { answered_clients: 1, ..REFUSAL }), Some(60));
+    }
+
+    #[test]
+    fn optional_test_gets_less_time() {
+        let story = Story { test: "shards-partial", services: ServiceEdition::Of2024, ..REFUSAL };
+        assert_eq!(hang(story), Some(10));
+        assert_eq!(hang(Story { answered_clients: 1, ..story }), Some(10));
     }
 
     #[test]

@@ -174,7 +174,7 @@ impl WorkBudget {
     pub(super) fn work_left(&self, test: usize) -> WorkUnits {
         let account = &self.accounts[test];
         let finished = account.finished;
-        if account.skip.is_some() || account.failures.values().any(|alike| *alike >= ENOUGH_FAILURES) {
+        if account.skip.is_some() || account.failures.values().any(|alike| *alike >= account.enough_failures()) {
             return 0;
         }
         let each = account.spent.checked_div(finished).unwrap_or_else(|| self.work_of_first_run(test)).max(1);
@@ -359,10 +359,15 @@ pub(super) fn is_expensive(test: &Test) -> bool {
 }
 
 fn comes_first(test: &Test) -> bool {
-    test.info.is_of_course() && !is_expensive(test)
+    test.info.is_of_course() && !is_expensive(test) && !test.has(TestVariant::Optional)
 }
 
 impl TestUsage {
+    /// Most solutions skip the optional tests, and hang in them. No other test waits for their verdict.
+    fn enough_failures(&self) -> u64 {
+        if self.test.has(TestVariant::Optional) { 1 } else { ENOUGH_FAILURES }
+    }
+
     /// A run that is stuck has spent everything. It keeps its worker, so it is not tried again.
     fn always_fails(&self) -> bool {
         !self.has_worked && (self.finished >= ENOUGH_FAILURES.min(self.limit) || self.spent == WorkUnits::MAX)
@@ -392,7 +397,7 @@ impl TestUsage {
         };
         // At the rate so far, so many runs bring the missing failures.
         let useful = match self.failures.values().max() {
-            Some(alike) => (ENOUGH_FAILURES.saturating_sub(*alike) * self.runs).div_ceil(*alike),
+            Some(alike) => (self.enough_failures().saturating_sub(*alike) * self.runs).div_ceil(*alike),
             None => u64::MAX,
         };
         affordable.min(useful).min(self.limit - self.runs)
@@ -481,6 +486,14 @@ mod tests {
     fn expensive_test_of_the_course_has_its_first_run_with_the_x_tests() {
         let played = rounds(&mut budget(&["kv-speed", "kv-restarts", "kv-swarm"], false), |_, _| (100, None));
         assert_eq!(played[..2], [[1, 0, 0], [1, 1, 1]]);
+    }
+
+    #[test]
+    fn optional_test_comes_after_the_required_ones_and_only_fails_once() {
+        let mut budget = budget(&["shards-partial", "shards-join-leave", "shards-snapshot"], false);
+        let played = rounds(&mut budget, |test, _| (10, (test == 0).then_some("completion")));
+        assert_eq!(played[..2], [[0, 1, 1], [1, 1, 1]]);
+        assert_eq!(played[played.len() - 1], [1, 100, 100]);
     }
 
     #[test]

@@ -19,6 +19,7 @@ use crate::runner::run::run_result::Run;
 use crate::runner::storage::progress::CampaignProgress;
 use crate::sim::base::Seed;
 use crate::tester::cluster::LabKind;
+use crate::tester::scenario::TestVariant;
 
 /// The runs that the caller has asked for, by test and iteration. The budget only learns of one when it plans it. So it plans
 /// the same runs as without requests.
@@ -244,13 +245,19 @@ impl CampaignRunner {
         listener(CampaignEvent::Planned(&self.progress.summary));
     }
 
-    /// Expensive tests come last. The others have the order of their parts, and there the cheapest comes first. Within the lab of a
+    /// Optional tests come last, after the expensive ones. The others have the order of their parts, and there the cheapest comes first. Within the lab of a
     /// service, the test comes first that finds most for its cost.
     fn schedule(&self, runs: &BTreeSet<(usize, u64)>) -> RunQueue {
         let mut order = Vec::new();
         for planned in &self.session.campaign.tests {
             let test = &planned.test;
-            let class = if is_expensive(test) { 1 + u8::from(!test.info.is_of_course()) } else { 0 };
+            let class = if test.has(TestVariant::Optional) {
+                3
+            } else if is_expensive(test) {
+                1 + u8::from(!test.info.is_of_course())
+            } else {
+                0
+            };
             let (part, prospect) = (test.info.part.as_str(), test.cost());
             order.push(match test.lab() {
                 LabKind::Raft => (class, part, prospect.events),

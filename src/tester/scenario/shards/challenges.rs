@@ -11,7 +11,6 @@ const SECOND: Duration = Duration::from_secs(1);
 
 /// How long a client may wait for a shard that no change affects. The course waits until the time limit of the test.
 const COMPLETION: Duration = Duration::from_secs(30);
-const COMPLETION_IN_COURSE: Duration = Duration::from_secs(120);
 
 /// `TestChallenge1Delete`: after shards have moved often, the groups have not saved more than the keys need.
 pub(in crate::tester::scenario) async fn delete(t: Tester) -> Step {
@@ -83,7 +82,6 @@ pub(in crate::tester::scenario) async fn partial(t: Tester) -> Step {
 
 /// Reads and writes these keys.
 pub(super) async fn still_served(t: &Tester, keys: &mut Keys, wanted: &[usize]) -> Step {
-    let time = if t.has(TestVariant::OnlyCourseChecks) { COMPLETION_IN_COURSE } else { COMPLETION };
     for key in wanted {
         let serve = async {
             keys.check(*key).await?;
@@ -91,9 +89,20 @@ pub(super) async fn still_served(t: &Tester, keys: &mut Keys, wanted: &[usize]) 
             keys.put(*key, value).await;
             keys.check(*key).await
         };
-        match t.within(time, serve).await {
+        if t.has(TestVariant::OnlyCourseChecks) {
+            // Without a timer of the tester, a check notices that the run hangs, and ends it.
+            serve.await?;
+            continue;
+        }
+        match t.within(COMPLETION, serve).await {
             Some(served) => served?,
-            None => return t.fail_check(Check::Completion, vec![], vec![Fact::ShardNotServed { key: *key, time }]),
+            None => {
+                return t.fail_check(
+                    Check::Completion,
+                    vec![],
+                    vec![Fact::ShardNotServed { key: *key, time: COMPLETION }],
+                );
+            }
         }
     }
     Ok(())
