@@ -202,7 +202,10 @@ pub(crate) fn compare(
     let mut figures = Metric::IN_EACH_RUN.to_vec();
     figures.retain(|figure| *figure != Metric::TimeToApply || lacking.is_empty());
     let [baseline, campaign] = sides;
-    let (paired, remarks) = pair(sides, names, allows_known)?;
+    let (mut paired, mut remarks) = pair(sides, names, allows_known)?;
+    if !baseline.manifest.is_of_same_release(&campaign.manifest) {
+        remarks.extend(without_metrics_of_x_tests(&mut paired));
+    }
     let seed = baseline.manifest.seed.parse().unwrap_or(Seed(0));
     let failures = PairedFailures::of(&paired, seed);
     let tests: Vec<TestComparison> = paired.iter().map(|paired| test(paired, &figures, thresholds)).collect();
@@ -260,6 +263,17 @@ fn withdraw_verdicts(comparison: &mut CampaignComparison) {
     let failed = comparison.overall.iter().filter(|row| row.judgement.kind == JudgementKind::NewTest);
     let failed = failed.flat_map(|row| &row.problem);
     comparison.remarks.extend(failed.map(|problem| format!("the baseline does not allow {problem}")));
+}
+
+/// Another release can give an X test more rounds, so that the same code needs more time and messages. Returns a remark if that
+/// can be the case.
+fn without_metrics_of_x_tests(paired: &mut [PairedRuns<'_>]) -> Option<String> {
+    let mut remark = None;
+    for test in paired.iter_mut().filter(|test| test.test.is_x_test() && !test.runs.iter().all(is_identical)) {
+        test.measured.clear();
+        remark = Some("the X tests change between releases, so only their failures are compared; save a new baseline");
+    }
+    remark.map(str::to_owned)
 }
 
 fn without_bytes(comparison: &mut CampaignComparison) {
