@@ -113,7 +113,7 @@ fn problem_in_a_lab_that_no_longer_compiles_stays_open() {
 fn fix_of_a_later_problem_is_named_although_the_check_ends_early() {
     let check = ["check", "3A/initial-election"];
     let solution = with_interval(Solution::new(), 100, 40).with_gallery_bug("getstate-without-lock");
-    solution.run(&check).says(1, &["1 more problem; ", " 2  error    too many heartbeats"]);
+    solution.run(&check).says(1, &["Found 2 problems", " 2  error    too many heartbeats"]);
     let ended = with_interval(solution, 40, 100).run(&check);
     ended.says(1, &["Still there: a data race", "Fixed: too many heartbeats", "add --no-fail-fast"]);
 }
