@@ -16,11 +16,12 @@ remedy="run ci/record.sh with the commit of that release"
 # Prints a line for each test of a baseline, with the digests of its runs.
 runs_in() { zstd -dcf <"$1" | jq -er '.tests[] | "\(.test) \([.runs[][1]])"' | LC_ALL=C sort; }
 
-# Succeeds if the second baseline has all runs of the first. It may have new tests.
+# Succeeds if the second baseline has all runs of the first. It may have new tests. A third argument is a pattern for the tests
+# that do not count.
 keeps_runs() {
     local earlier later
     { earlier=$(runs_in "$1") && later=$(runs_in "$2"); } || fail "$1 or $2 is not a baseline"
-    [ -z "$(LC_ALL=C comm -23 <(echo "$earlier") <(echo "$later"))" ]
+    [ -z "$(LC_ALL=C comm -23 <(echo "$earlier") <(echo "$later") | grep -Ev "${3:-^$}")" ]
 }
 
 # Prints the baseline that a release had in ci/baseline.json.
@@ -77,12 +78,12 @@ check_new_version() {
     fi
 }
 
-# Prints the earlier releases whose seeds give today's runs in Rust.
+# Prints the earlier releases whose seeds give today's runs of the course's tests in Rust.
 releases_with_same_runs() {
     local archive earlier
     for archive in tests/fixtures/stored/releases/*.tar.zst; do
         earlier=$(basename "$archive" .tar.zst)
-        keeps_runs <(rust_baseline_of "$earlier") ci/baseline.json || continue
+        keeps_runs <(rust_baseline_of "$earlier") ci/baseline.json '^[0-9]X/' || continue
         [ "$earlier" = "$version" ] || echo "$earlier"
         # These two have no record, and the runs of 0.1.3.
         [ "$earlier" != 0.1.3 ] || printf '%s\n' 0.1.1 0.1.2

@@ -28,12 +28,18 @@ pub(super) fn pairs_table(pairs: DisturbedSituations) -> Vec<String> {
     lines
 }
 
-/// Counts the situations at which tests have targeted, and names those that never arose. The tests say nothing about these.
-pub(super) fn situations(pairs: DisturbedSituations, aims: FaultTargets) -> Vec<String> {
+/// Returns the name of each situation that the tests have targeted, and whether it arose.
+fn targeted(pairs: DisturbedSituations, aims: FaultTargets) -> Vec<(&'static str, bool)> {
     let mut all: Vec<(&str, bool)> = aims.tried().collect();
     for (situation, name) in SITUATIONS.into_iter().filter(|(situation, _)| pairs.possible.has(*situation)) {
-        all.push((name, pairs.reached.has(situation)));
+        all.push((name, pairs.has_arisen(situation)));
     }
+    all
+}
+
+/// Counts the targeted situations, and names those that never arose. The tests say nothing about these.
+pub(super) fn situations(pairs: DisturbedSituations, aims: FaultTargets) -> Vec<String> {
+    let all = targeted(pairs, aims);
     if all.is_empty() {
         return vec![];
     }
@@ -41,4 +47,13 @@ pub(super) fn situations(pairs: DisturbedSituations, aims: FaultTargets) -> Vec<
     let mut lines = vec![format!("targeted situations: {} of {} arose", all.len() - missed.len(), all.len())];
     lines.extend(missed.iter().map(|name| format!("  never arose: {name}")));
     lines
+}
+
+/// Returns the line of a short summary, if a targeted situation never arose.
+pub(super) fn missed_situations(pairs: DisturbedSituations, aims: FaultTargets) -> Option<String> {
+    let all = targeted(pairs, aims);
+    let missed = all.iter().filter(|(_, has_arisen)| !has_arisen).count();
+    (missed > 0).then(|| {
+        format!("{missed} of {} targeted situations never arose, so a pass covers less (see --verbose).", all.len())
+    })
 }

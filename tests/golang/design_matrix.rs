@@ -10,10 +10,13 @@ use super::designs::{choices, range};
 use crate::seed::Seed;
 
 /// The tests of Raft that note whether their situations arose. The others only repeat situations of these.
-const TARGETED_TESTS: &str = "figure8-steps tails-and-heartbeats stale-replies slow-snapshots late-snapshot aimed-snapshots chained";
+const TARGETED_TESTS: &str =
+    "figure8-steps tails-and-heartbeats stale-replies slow-snapshots late-snapshot aimed-snapshots chained";
 
-/// This part brings all X tests of Raft. A warning counts as a find, because some bugs cannot break a test. A correct design must not get one.
-const CHECK: &str = "check 3D --strict -j 1 --fail-fast --verdict-only --message-format json";
+/// This part brings all X tests of Raft. A warning counts as a find, because some bugs cannot break a test. So a correct design
+/// must not get a warning, except that it sends its snapshot with every command.
+const CHECK: &str =
+    "check 3D --strict --rules all,-snapshot-traffic -j 1 --fail-fast --verdict-only --message-format json";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -65,7 +68,10 @@ fn sweep_check_finds_known_bugs_in_each_design() {
             let ended = solution.line(CHECK);
             assert!(matches!(ended.code, Some(0 | 1)), "design {number}, {name}: {}", ended.stderr);
             let summary = ended.json_of("summary").remove(0);
-            println!("design {number}, {name}: exit {:?} after {} runs, {}", ended.code, summary["runs"], summary["problems"][0]["name"]);
+            println!(
+                "design {number}, {name}: exit {:?} after {} runs, {}",
+                ended.code, summary["runs"], summary["problems"][0]["name"]
+            );
             combinations += 1;
             if ended.code == Some(0) {
                 missed.push(format!("design {number}, {name}"));
@@ -79,14 +85,18 @@ fn sweep_check_finds_known_bugs_in_each_design() {
 #[test]
 #[ignore = "sweep"]
 fn sweep_situations_arise_in_each_design() {
-    let mut all = 0;
+    let (mut all, mut false_alarms) = (0, Vec::new());
     let mut missed: BTreeMap<String, Vec<u64>> = BTreeMap::new();
     for (number, choices) in designs("2000..2100") {
-        let arguments = format!("test {TARGETED_TESTS} -n 2 -j 1 --seed {number} --verbose --verdict-only --traces none");
+        let arguments =
+            format!("test {TARGETED_TESTS} -n 2 -j 1 --seed {number} --verbose --verdict-only --traces none");
         let solution = Solution::with_design(&choices);
         solution.keep(&number.to_string());
         let ended = solution.line(&arguments);
-        assert!(ended.code == Some(0) && ended.stderr.contains("targeted situations: "), "design {number}: {}", ended.stderr);
+        assert!(ended.stderr.contains("targeted situations: "), "design {number}: {}", ended.stderr);
+        if ended.code != Some(0) {
+            false_alarms.push(format!("design {number}: {}", ended.stderr));
+        }
         let never = Vec::from_iter(ended.stderr.lines().filter_map(|line| line.strip_prefix("  never arose: ")));
         println!("design {number}: {never:?}");
         all += 1;
@@ -94,5 +104,6 @@ fn sweep_situations_arise_in_each_design() {
             missed.entry(situation.to_owned()).or_default().push(number);
         }
     }
+    assert!(false_alarms.is_empty(), "{}", false_alarms.join("\n"));
     assert!(missed.values().all(|designs| 20 * designs.len() <= all), "each must arise in 95 % of {all}: {missed:#?}");
 }

@@ -40,7 +40,9 @@ fn pick<'a>(seed: Seed, name: &str, values: impl Iterator<Item = &'a str>) -> &'
 /// Returns `choices.go` with the values of a seed.
 pub(super) fn choices(seed: Seed) -> String {
     let drawn = |line: &str| match line.split_once(" = ").zip(line.split_once(" // ")) {
-        Some(((name, _), (_, values))) => format!("{} = {}\n", name.trim_end(), pick(seed, name.trim(), values.split(" | "))),
+        Some(((name, _), (_, values))) => {
+            format!("{} = {}\n", name.trim_end(), pick(seed, name.trim(), values.split(" | ")))
+        }
         None => format!("{line}\n"),
     };
     include_str!("designs/choices.go").lines().map(drawn).collect()

@@ -46,7 +46,7 @@ const SITUATIONS: [(&str, &str, u64); 25] = [
     ("kv-copies-and-snapshots", r"pause; pause; resume; resume; (lets go[^;]*; )*lets go C\d+ -> S\d", 30),
     ("kv-copies-and-snapshots", r"(crash(ed)?; ){3}start; .*lets go C\d+ -> S\d", RUNS),
     ("kv-deposed-reads", r"pause; resume", RUNS),
-    ("kv-new-leader-reads", r"lets go S\d -> S\d reply to AppendEntries#\d+; (keeps[^;]*; )*crash(ed)?; .*start", RUNS),
+    ("kv-new-leader-reads", r"crash(ed)?; start; aims at S\d: last commit unknown, then cut off", RUNS),
     ("kv-swarm", r"lets go C\d -> S\d ClientRequest", 30),
 ];
 

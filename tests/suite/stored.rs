@@ -67,6 +67,13 @@ fn baselines_of_recorded_releases_compare() {
 }
 
 #[test]
+fn longer_x_test_is_no_regression_against_an_earlier_release() {
+    stored("releases/0.1.8")
+        .shell("$PROGRAM test 3X/kv-chained -n 20 --reference --traces none --baseline all-tests.json.zst")
+        .says(0, &["only their failures are compared"]);
+}
+
+#[test]
 fn reports_and_diagrams_keep_the_findings() {
     for (format, rule, sentence, best) in FORMATS {
         let bench = stored(format);

@@ -6,7 +6,7 @@ use crate::common::{Bench, slowdowns};
 fn campaign_reaches_all_pairs() {
     let ended =
         Bench::new().run(&["test", "2X/aimed-snapshots", "-n", "10", "--strict", "--verbose", "--traces", "none"]);
-    ended.says(0, &["targeted faults: 42 of 42 pairs reached"]);
+    ended.says(0, &["targeted faults: 55 of 55 pairs reached"]);
 }
 
 #[test]
@@ -41,7 +41,36 @@ fn situations_that_never_arose_are_named() {
     bench.write("short.toml", "[[test]]\nname = 'short'\nservers = 3\nsteps = 'aim faults for 1 s'\n");
     bench
         .run(&["test", "short.toml", "-n", "1", "-v"])
-        .says(0, &["targeted situations: 1 of 5 arose", "never arose: "]);
+        .says(0, &["targeted situations: 3 of 8 arose", "never arose: "]);
+}
+
+#[test]
+fn check_says_if_a_situation_never_arose() {
+    let bench = Bench::new();
+    bench.write("short.toml", "[[test]]\nname = 'short'\nservers = 3\nsteps = 'aim faults for 0 s'\n");
+    let line = "5 of 6 targeted situations never arose, so a pass covers less (see --verbose).";
+    bench.run(&["check", "short.toml", "-n", "1"]).says(0, &[line]);
+    let whole = bench.run(&["check", "2X/aimed-snapshots", "-n", "3"]);
+    whole.says(0, &["No errors found"]);
+    assert!(!whole.stderr.contains("never arose"), "{}", whole.stderr);
+}
+
+/// The paused follower gets a request of the old leader, and then one of a later term. It handles both at the same instant.
+#[test]
+fn burst_has_the_requests_of_two_terms() {
+    let bench = Bench::new();
+    bench.run(&["test", "2X/aimed", "-n", "5", "--traces", "all", "--plain-traces", "--out", "out"]).says(0, &[]);
+    let delivered =
+        regex::Regex::new(r"^(\S+) LOG. (S\d)\S+ T(\d+) <- S\d AppendEntries#\d+ answered term=(\d+) ok").unwrap();
+    let mut bursts = 0;
+    for name in bench.traces("out") {
+        let trace = std::fs::read_to_string(bench.path("out").join(name)).expect("it is text");
+        let accepted = Vec::from_iter(trace.lines().filter_map(|line| delivered.captures(line)));
+        let is_burst =
+            |two: &&[regex::Captures<'_>]| two[0][1] == two[1][1] && two[0][2] == two[1][2] && two[0][4] != two[1][4];
+        bursts += accepted.windows(2).filter(is_burst).count();
+    }
+    assert!(bursts > 0, "no follower accepted the entries of two terms at once");
 }
 
 #[test]

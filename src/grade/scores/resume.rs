@@ -10,7 +10,7 @@ use crate::grade::{earlier_grades, grade_dir};
 use crate::runner::{CampaignManifest, CampaignStore, RunResult, StoreError, StoredCampaign, TestPlan};
 use crate::tester::cluster::RunLimit;
 
-/// Pairs of an earlier and a later release in which a seed gives the same run in Rust, if the manifests name the same rules.
+/// Pairs of an earlier and a later release in which a seed gives the same run of a course's test in Rust, if the manifests name the same rules.
 const SAME_RUNS: [(&str, &str); 8] = [
     ("0.1.1", "0.2.0"),
     ("0.1.2", "0.2.0"),
@@ -27,7 +27,9 @@ const QUOTA_SPENT: &str = RunLimit::SubmissionTime.name();
 
 /// Returns whether a `later` release gives the runs that an earlier one has `stored`.
 pub(crate) fn has_same_runs(stored: &CampaignManifest, later: &str) -> bool {
-    stored.go_version().is_none() && SAME_RUNS.contains(&(&stored.raftlab, later))
+    // The X tests change between releases, and a teacher's own tests can use their targeted faults.
+    let has_only_course_tests = stored.tests.iter().all(|test| test.info.is_of_course());
+    stored.go_version().is_none() && has_only_course_tests && SAME_RUNS.contains(&(&stored.raftlab, later))
 }
 
 /// What to do with the folder of a submission.

@@ -23,6 +23,7 @@ use crate::report::fixes::{answer_lines, first_names};
 use crate::report::headline::full_name;
 use crate::report::list::{ProblemList, ReplayHint};
 use crate::report::notice::Notice;
+use crate::report::pairs::missed_situations;
 use crate::report::problems::{EarlyProblem, ProblemPage, vet_text};
 use crate::report::replay::program;
 use crate::report::totals::unfinished_runs;
@@ -271,6 +272,12 @@ impl<'a> Summary<'a> {
         // Rules cannot watch what is not written.
         if !is_verbose && !problems.iter().any(Problem::is_unwritten) {
             notes.extend(self.blindness());
+        }
+        // A run that fails or is interrupted never gets to its later situations.
+        let is_whole_pass =
+            self.has_passed() && !verdict.has_error() || self.begins_with_challenge() && !self.is_interrupted;
+        if !is_verbose && is_whole_pass && matches!(self.heading, Heading::Check(_)) {
+            notes.extend(missed_situations(summary.measured.pairs, summary.measured.aims));
         }
         notes.extend(self.notes.iter().map(|note| note.text().1));
         if self.answers_fixes {

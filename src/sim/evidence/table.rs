@@ -541,6 +541,9 @@ facts! {
         => "a {operation} of {client} has not returned after {time:?} without faults";
     UnfinishedAfterFaults { time: Duration }
         => "a client's call has not returned {time:?} after the last fault";
+    UnfinishedBesideOldFollower { follower: ServerId, time: Duration }
+        => "a client's call has not returned after {time:?}, although only the follower {follower} was cut off from its peers; \
+            clerks still reached {follower}, whose state was out of date";
     ReadsUnfinished { client: ClientId, time: Duration }
         => "{client} has not finished reading its keys after {time:?}";
     TooSlow { operations: usize, time: Duration, allowed: Duration }

@@ -28,12 +28,14 @@ pub(crate) enum FaultTarget {
     Figure8,
     RepairedFollowerLeads,
     ReadAtDeposedLeader,
+    /// Only stored results have this. The situation is now a row of the table in `pairs`.
     ReadAtNewLeader,
     CopiesAtRestoredLeader,
     RetryAfterMove,
+    SnapshotOfStoredEntries,
 }
 
-const AIMS: [(FaultTarget, &str); 26] = [
+const AIMS: [(FaultTarget, &str); 27] = [
     (FaultTarget::Rivals, "a candidate's requests arrive after its rival has won"),
     (FaultTarget::OvertakenService, "a snapshot reaches a follower whose service is slow"),
     (FaultTarget::FollowerBehind, "a follower lacks entries when the leader changes"),
@@ -60,6 +62,7 @@ const AIMS: [(FaultTarget, &str); 26] = [
     (FaultTarget::ReadAtNewLeader, "a clerk reads a write whose commit only a crashed leader knew"),
     (FaultTarget::CopiesAtRestoredLeader, "old requests reach a leader that has restarted or caught up"),
     (FaultTarget::RetryAfterMove, "a clerk repeats a write whose shard has moved since"),
+    (FaultTarget::SnapshotOfStoredEntries, "a snapshot reaches a follower that has only stored its entries"),
 ];
 
 impl FaultTarget {

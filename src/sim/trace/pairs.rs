@@ -13,6 +13,9 @@ pub(crate) enum Situation {
     CallOpen,
     ShardInTransit,
     Restored,
+    CommitUnknown,
+    DepartureUnknown,
+    LeftBehind,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -25,11 +28,19 @@ pub(crate) enum Disturbance {
     Move,
     Stall,
     CutOff,
+    Burst,
+}
+
+impl Situation {
+    /// Returns whether the leader does not know of a commit. Any new entry ends such a situation.
+    pub(crate) fn hides_commit(self) -> bool {
+        matches!(self, Situation::CommitUnknown | Situation::DepartureUnknown)
+    }
 }
 
 pub(crate) type DisturbedSituation = (Situation, Disturbance);
 
-pub(crate) const SITUATIONS: [(Situation, &str); 8] = [
+pub(crate) const SITUATIONS: [(Situation, &str); 11] = [
     (Situation::Batch, "applier in a batch"),
     (Situation::SnapshotSent, "snapshot under way"),
     (Situation::SnapshotInstalled, "snapshot just installed"),
@@ -38,9 +49,12 @@ pub(crate) const SITUATIONS: [(Situation, &str); 8] = [
     (Situation::CallOpen, "call open"),
     (Situation::ShardInTransit, "shard in transit"),
     (Situation::Restored, "server just restored"),
+    (Situation::CommitUnknown, "last commit unknown"),
+    (Situation::DepartureUnknown, "shard's removal unknown"),
+    (Situation::LeftBehind, "clerks ask old follower"),
 ];
 
-pub(crate) const DISTURBANCES: [(Disturbance, &str); 8] = [
+pub(crate) const DISTURBANCES: [(Disturbance, &str); 9] = [
     (Disturbance::HeldMessages, "held messages"),
     (Disturbance::Retry, "retry"),
     (Disturbance::Snapshot, "snapshot"),
@@ -49,6 +63,7 @@ pub(crate) const DISTURBANCES: [(Disturbance, &str); 8] = [
     (Disturbance::Move, "move"),
     (Disturbance::Stall, "stall"),
     (Disturbance::CutOff, "cut off"),
+    (Disturbance::Burst, "burst"),
 ];
 
 /// A set of pairs. Each situation has one bit for each disturbance.
@@ -92,6 +107,9 @@ impl PairSet {
 pub(crate) struct DisturbedSituations {
     pub(crate) possible: PairSet,
     pub(crate) reached: PairSet,
+    /// The pairs whose situation arose, even if their disturbance did not work. Earlier releases did not store this.
+    #[serde(default)]
+    pub(crate) arisen: PairSet,
 }
 
 impl DisturbedSituations {
@@ -99,7 +117,15 @@ impl DisturbedSituations {
         self.possible.len() == 0
     }
 
+    pub(crate) fn has_arisen(&self, situation: Situation) -> bool {
+        self.arisen.has(situation) || self.reached.has(situation)
+    }
+
     pub(crate) fn or(self, other: DisturbedSituations) -> DisturbedSituations {
-        DisturbedSituations { possible: self.possible.or(other.possible), reached: self.reached.or(other.reached) }
+        DisturbedSituations {
+            possible: self.possible.or(other.possible),
+            reached: self.reached.or(other.reached),
+            arisen: self.arisen.or(other.arisen),
+        }
     }
 }

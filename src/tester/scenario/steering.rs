@@ -6,11 +6,11 @@ use std::time::Duration;
 use super::Tester;
 use super::raft::persistence::restart;
 use super::trigger::Trigger;
-use crate::sim::base::{ServerId, Term};
+use crate::sim::base::{Index, ServerId, Term};
 use crate::sim::evidence::Fact;
 use crate::sim::trace::{RpcKind, TraceEvent};
 use crate::tester::cluster::library::Feature;
-use crate::tester::cluster::{Check, Paused, Step};
+use crate::tester::cluster::{Check, Paused, Retry, SNAPSHOT_INTERVAL, Step};
 use crate::tester::rules::CATCH_UP_BOUND;
 
 /// How long a majority that can communicate may take to elect a leader, according to the lab.
@@ -20,7 +20,7 @@ const ELECTION_BOUND: Duration = Duration::from_secs(5);
 /// reply is the first message with the higher term, it may first have to send its next heartbeat.
 const STEP_DOWN_BOUND: Duration = Duration::from_secs(2);
 
-/// How often a test in Go tries to bring a situation about.
+/// How often a test tries to bring a situation about.
 pub(super) const TRIES: usize = 3;
 
 /// Waits until `condition` holds, and checks it every 5 ms. Returns whether it holds within `limit`.
@@ -169,7 +169,18 @@ pub(super) async fn submit_many(t: &Tester, server: ServerId, commands: u64) {
 
 /// Submits a command, and waits until all servers have applied it.
 pub(super) async fn all_agree(t: &Tester) -> Step {
-    t.one(t.random_command(), t.servers().count(), crate::tester::cluster::Retry::Allowed).await?;
+    t.one(t.random_command(), t.servers().count(), Retry::Allowed).await?;
+    Ok(())
+}
+
+/// Commits commands on all servers, until their services take a snapshot after so many more.
+pub(super) async fn commit_until_snapshot_in(t: &Tester, commands: Index) -> Step {
+    for _ in 0..SNAPSHOT_INTERVAL {
+        let index = t.one(t.random_command(), t.servers().count(), Retry::Allowed).await?;
+        if (index + commands + 1).is_multiple_of(SNAPSHOT_INTERVAL) {
+            break;
+        }
+    }
     Ok(())
 }
 

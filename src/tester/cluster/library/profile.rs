@@ -26,10 +26,14 @@ impl Cluster {
         self.settings.factory.profile()
     }
 
-    /// Returns whether swarms end with a quiet phase, and targeted faults with their last rounds. In Rust, these would change the
-    /// runs with which stored grades and baselines go on. A library's members and indices can differ from the tester's.
+    /// Returns whether swarms end with a quiet phase, and targeted faults with their fixed rounds. These rely on the tester's
+    /// members and indices, from which a library's can differ.
     pub(crate) fn has_closing_phases(&self) -> bool {
-        self.profile().has_course_interface && self.settings.factory.terms() != Vocabulary::Rust
+        self.profile().has_course_interface
+    }
+
+    pub(crate) fn is_rust(&self) -> bool {
+        self.settings.factory.terms() == Vocabulary::Rust
     }
 
     pub(crate) fn offers(&self, feature: Feature) -> bool {

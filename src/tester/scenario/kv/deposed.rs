@@ -7,16 +7,15 @@
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::checks::{check_appends, check_value, element, put};
+use super::checks::{check_appends, element, put};
 use crate::sim::base::{ServerId, Term};
 use crate::sim::evidence::Fact;
 use crate::sim::executor::JoinHandle;
-use crate::sim::net::MessageFilter;
-use crate::sim::trace::RpcKind;
-use crate::sim::trace::fault_targets::FaultTarget;
+use crate::sim::trace::pairs::{Disturbance, Situation};
 use crate::tester::cluster::{Check, Client, Step};
 use crate::tester::scenario::Tester;
-use crate::tester::scenario::steering::{elected_among, revive_all, term_of};
+use crate::tester::scenario::steering::{elected_among, term_of};
+use crate::tester::scenario::steps::run_pair;
 
 /// Long enough for a request to arrive, and for the leader to replicate the command.
 const ARRIVAL: Duration = Duration::from_millis(50);
@@ -95,31 +94,10 @@ async fn overwrite_and_read(t: &Tester, sides: &LeaderAndMajority, value: &str) 
 }
 
 /// Only the old leader knows that a write is committed. It answers the client, and crashes. The next leader has the
-/// write in its log. It must not answer a read before it knows that the write is committed.
+/// write in its log, and is cut off. It must not answer a read before it knows that the write is committed.
 pub(in crate::tester::scenario) async fn new_leader_reads(t: Tester) -> Step {
-    let everybody: Vec<ServerId> = t.servers().collect();
-    put(&t.cluster().client(&everybody), "k", "old").await;
-    for round in 0..t.parameter("rounds") {
-        let (sides, value) = (LeaderAndMajority::find(&t).await?, format!("round {round}"));
-        let appends = MessageFilter::REQUESTS.of(RpcKind::AppendEntries).from(sides.old);
-        let answers = t.cluster().hold(MessageFilter::REPLIES.of(RpcKind::AppendEntries).to(sides.old));
-        let mut writing = WriteInProgress::begin(&t, sides.below[0].clone(), "k", &value);
-        t.sleep(ARRIVAL).await;
-        let silent = t.cluster().hold(appends);
-        drop(answers);
-        let wrote = writing.has_ended_within(&t, ANSWER).await;
-        t.crash(sides.old);
-        elected_among(&t, &sides.others, sides.term).await?;
-        t.note_aim(FaultTarget::ReadAtNewLeader, wrote);
-        // If the write has not completed, a read does not have to return its value.
-        if wrote {
-            check_value(&t, &sides.above(&t), "k", &value).await?;
-        }
-        drop(silent);
-        revive_all(&t)?;
-        writing.ends(&t, &sides).await?;
-    }
-    Ok(())
+    let rounds = t.parameter("rounds");
+    run_pair(t, (Situation::CommitUnknown, Disturbance::CutOff), rounds).await
 }
 
 /// A deposed leader accepts commands, and only learns of the others' commands afterwards. With `operations`, these
@@ -186,34 +164,25 @@ impl ReadInProgress {
 struct WriteInProgress {
     client: Rc<Client>,
     done: JoinHandle<()>,
-    has_ended: bool,
 }
 
 impl WriteInProgress {
-    fn begin(t: &Tester, client: Rc<Client>, key: &'static str, value: &str) -> WriteInProgress {
-        let (writer, value) = (client.clone(), value.to_owned());
-        let done = t.spawn(async move { put(&writer, key, &value).await });
-        WriteInProgress { client, done, has_ended: false }
-    }
-
     fn append(t: &Tester, client: Rc<Client>, key: &'static str, value: &str) -> WriteInProgress {
         let (writer, value) = (client.clone(), value.to_owned());
         let done = t.spawn(async move {
             writer.append(key, &value).await;
             writer.count();
         });
-        WriteInProgress { client, done, has_ended: false }
-    }
-
-    async fn has_ended_within(&mut self, t: &Tester, limit: Duration) -> bool {
-        self.has_ended = self.has_ended || t.within(limit, &mut self.done).await.is_some();
-        self.has_ended
+        WriteInProgress { client, done }
     }
 
     /// Lets the client reach all servers, and waits until the write has completed.
     async fn ends(&mut self, t: &Tester, sides: &LeaderAndMajority) -> Step {
         self.client.connect(&sides.everybody);
-        if self.has_ended_within(t, COMPLETION).await { Ok(()) } else { not_ended(t, &self.client, "write") }
+        match t.within(COMPLETION, &mut self.done).await {
+            Some(()) => Ok(()),
+            None => not_ended(t, &self.client, "write"),
+        }
     }
 }
 

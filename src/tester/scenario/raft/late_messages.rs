@@ -69,7 +69,10 @@ async fn deliver_late(t: &Tester, copies: &HoldGuard) {
 /// Number of entries in a tail that one follower stores, and that other entries replace later.
 const TAIL: u64 = 30;
 
-/// A leader receives replies from its earlier leadership after the follower's log has been cut, or it received them
+/// The time in which a leader sends its entries, even if it waits for its next heartbeat.
+const HEARTBEATS: Duration = Duration::from_millis(250);
+
+/// A leader receives replies from its earlier leadership after the follower's log has been cut, and it received others
 /// at the time. If it still believes them, it commits an entry that only two of five servers have.
 pub(in crate::tester::scenario) async fn stale_replies(t: Tester) -> Step {
     t.one(t.random_command(), 5, Retry::Allowed).await?;
@@ -97,16 +100,15 @@ pub(in crate::tester::scenario) async fn stale_replies(t: Tester) -> Step {
     all_agree(&t).await
 }
 
-/// Replicates a tail from the leader to only one follower. In half of the runs, the leader does not receive the
-/// replies yet. Returns the replies that are held back.
+/// Replicates a tail from the leader to only one follower. The leader receives the replies for the first half of the tail.
+/// Returns the replies for the second half, which are held back.
 async fn store_tail(t: &Tester, leader: ServerId, follower: ServerId, others: &[ServerId]) -> HoldGuard {
     others.iter().for_each(|server| t.disconnect(*server));
     let answers = MessageFilter::REPLIES.of(RpcKind::AppendEntries).from(follower).to(leader);
+    submit_many(t, leader, TAIL / 2).await;
+    t.sleep(HEARTBEATS).await;
     let mut replies = t.cluster().hold(answers);
-    if once_in(t, 2) {
-        replies.stop();
-    }
-    submit_many(t, leader, TAIL).await;
+    submit_many(t, leader, TAIL / 2).await;
     t.sleep_elections(1).await;
     replies.stop();
     replies

@@ -11,16 +11,22 @@ use crate::sim::base::{Quorum, ServerId};
 use crate::sim::net::MessageFilter;
 use crate::sim::net::rules::Lose;
 use crate::sim::trace::fault_targets::FaultTarget;
-use crate::sim::trace::{RpcKind, SlowPart, TraceEvent};
-use crate::tester::cluster::{Retry, SNAPSHOT_INTERVAL, Step};
+use crate::sim::trace::{Description, RpcKind, SlowPart, TraceEvent};
+use crate::tester::cluster::{Retry, Step};
 use crate::tester::scenario::Tester;
 use crate::tester::scenario::steering::{
-    TRIES, all_agree, once_in, pause, prefer, revive, revive_all, submit_everywhere, submit_many, term_of, until,
+    all_agree, commit_until_snapshot_in, newest_leader, once_in, pause, prefer, revive, revive_all, submit_everywhere,
+    submit_many, term_of, until,
 };
 use crate::tester::scenario::trigger::{PATIENCE, Trigger};
 
 const SNAPSHOTS: MessageFilter = MessageFilter::REQUESTS.of(RpcKind::InstallSnapshot);
 const APPENDS: MessageFilter = MessageFilter::REQUESTS.of(RpcKind::AppendEntries);
+
+/// Long enough for a message to arrive, for the next heartbeat, and for a leader to send what a follower needs.
+const MOMENT: Duration = Duration::from_millis(5);
+const HEARTBEAT: Duration = Duration::from_millis(150);
+const SENDING: Duration = Duration::from_secs(1);
 
 /// In each round, a minority of servers is cut off or down, while the others commit commands and compact their logs.
 /// Messages are lost, except when the servers must agree.
@@ -53,8 +59,10 @@ pub(in crate::tester::scenario) async fn many_snapshots(t: Tester) -> Step {
 pub(in crate::tester::scenario) async fn slow_snapshots(t: Tester) -> Step {
     let follower = fall_behind(&t).await?;
     let snapshots = t.cluster().hold(SNAPSHOTS.to(follower));
-    let appends = t.cluster().hold(APPENDS.to(follower));
     restart(&t, follower)?;
+    // Some leaders only send their snapshot after the follower has refused their entries.
+    until(&t, PATIENCE, || !snapshots.is_empty()).await;
+    let appends = t.cluster().hold(APPENDS.to(follower));
     let slow = t.random(|random| random.between(50..=600));
     for _ in 0..6 {
         pause(&t, slow..=slow + 100).await;
@@ -90,77 +98,82 @@ pub(in crate::tester::scenario) async fn late_snapshot(t: Tester) -> Step {
     }
     drop(copies);
     all_agree(&t).await?;
-    if !t.has_closing_phases() {
-        return overtaken_snapshot(&t).await;
-    }
     let follower = t.after(t.check_one_leader().await?, 1);
     t.cluster().stop_snapshots(follower);
-    for attempt in 0..TRIES {
-        let has_arisen = snapshot_of_applied_entries(&t, follower, attempt % 2 == 1).await?;
-        t.note_aim(FaultTarget::OvertakenSnapshot, has_arisen);
-        all_agree(&t).await?;
-        if has_arisen {
-            break;
+    for aim in [FaultTarget::SnapshotOfStoredEntries, FaultTarget::OvertakenSnapshot] {
+        for obstacle in [Obstacle::HeldRequests, Obstacle::HeldReplies, Obstacle::LostReplies] {
+            let has_arisen = needless_snapshot(&t, follower, obstacle, aim == FaultTarget::OvertakenSnapshot).await?;
+            t.note_aim(aim, has_arisen);
+            all_agree(&t).await?;
+            if has_arisen {
+                break;
+            }
         }
     }
     Ok(())
 }
 
-/// A follower applies entries, but the leader does not hear of that, and sends their snapshot. The follower gets its requests
-/// meanwhile, so it does not campaign. Returns whether this has worked.
-///
-/// A leader that waits for each reply only goes on if the replies are lost, and not held.
-async fn snapshot_of_applied_entries(t: &Tester, follower: ServerId, loses_replies: bool) -> Step<bool> {
-    let mut leader = t.check_one_leader().await?;
+/// What makes a leader believe that a follower lacks entries. Each one only works for some leaders.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Obstacle {
+    /// The entries only arrive when the snapshot is on its way. Some leaders only send it after the follower has refused others.
+    HeldRequests,
+    /// For a leader that sends nothing but snapshots from then on, so that the follower must learn of the commit before.
+    HeldReplies,
+    /// For a leader that waits for each reply.
+    LostReplies,
+}
+
+/// A follower gets entries, but the leader does not hear of that in time, and sends their snapshot. With `is_applied`, the
+/// follower has applied the entries when the snapshot arrives. Otherwise, it has only stored them, and later ones that it
+/// must keep. Returns whether this has worked.
+async fn needless_snapshot(t: &Tester, follower: ServerId, obstacle: Obstacle, is_applied: bool) -> Step<bool> {
     // It can have won an election in an earlier try. It takes no snapshots, so it cannot send one.
-    if leader == follower {
-        leader = t.after(follower, 1);
-        if !prefer(t, leader).await {
-            return Ok(false);
-        }
+    if t.check_one_leader().await? == follower && !prefer(t, t.after(follower, 1)).await {
+        return Ok(false);
     }
-    let (term, replies) = (term_of(t, follower), MessageFilter::REPLIES.of(RpcKind::AppendEntries).from(follower));
-    let lost = loses_replies.then(|| t.cluster().add_fault(Lose::new(replies, None)));
-    let held = t.cluster().hold(replies);
+    // Some leaders only send one request at a time, so the first command must be the one that the snapshot ends with.
+    commit_until_snapshot_in(t, 1).await?;
+    let Some(leader) = newest_leader(t).filter(|leader| *leader != follower) else { return Ok(false) };
+    let (term, before) = (term_of(t, follower), t.last_applied(follower));
+
+    let replies = MessageFilter::REPLIES.of(RpcKind::AppendEntries).from(follower);
+    let lost = (obstacle == Obstacle::LostReplies).then(|| t.cluster().add_fault(Lose::new(replies, None)));
+    let entries = APPENDS.to(follower).with_entries();
+    let mut held = t.cluster().hold(if obstacle == Obstacle::HeldRequests { entries } else { replies });
     let snapshots = t.cluster().hold(SNAPSHOTS.to(follower));
-    // The leader should send its entries and its commit index before it takes the snapshot.
-    let slow =
-        t.cluster().slow_down(leader, SlowPart::Service, Duration::from_millis(if loses_replies { 120 } else { 5 }));
+    // A slow service lets the leader tell its commit index before it takes the snapshot.
+    let pause = if is_applied && obstacle != Obstacle::HeldRequests { HEARTBEAT } else { MOMENT };
+    let slow = t.cluster().slow_down(leader, SlowPart::Service, pause);
     let compacted = Trigger::new(t, 1, move |event| match *event {
         TraceEvent::SnapshotTaken { server, .. } => (server.server == leader).then_some(leader),
         _ => None,
     });
-    submit_many(t, leader, SNAPSHOT_INTERVAL + 2).await;
+    submit_many(t, leader, 3).await;
     compacted.wait().await;
-    let index = t.last_applied(leader);
     drop(slow);
-    let is_sent = until(t, PATIENCE, || !snapshots.is_empty()).await;
-    drop((lost, held));
-    let has_campaigned = || term_of(t, follower) != term;
-    let is_applied = until(t, PATIENCE, || t.last_applied(follower) > index || has_campaigned()).await;
-    // Dropping the snapshots delivers them.
-    Ok(is_sent && is_applied && !has_campaigned())
-}
-
-/// A follower that takes no snapshots itself receives a snapshot. Before that, it has already received all entries
-/// that follow the snapshot. Runs in Rust keep these fixed times, so that their stored grades go on.
-async fn overtaken_snapshot(t: &Tester) -> Step {
-    let leader = t.check_one_leader().await?;
-    let follower = t.after(leader, 1);
-    t.cluster().stop_snapshots(follower);
-    let (appends, snapshots) = (t.cluster().hold(APPENDS.to(follower)), t.cluster().hold(SNAPSHOTS.to(follower)));
-    // The leader sends all commands at once, long before its service has received them.
-    t.cluster().slow_services(Duration::from_millis(5));
-    for _ in 0..20 {
-        t.submit(leader, t.random_command()).await;
+    if obstacle == Obstacle::HeldRequests {
+        // The follower must get the request that it refuses.
+        held.stop();
     }
-    t.sleep(Duration::from_millis(500)).await;
-    appends.release_all();
-    t.sleep(Duration::from_millis(200)).await;
-    snapshots.release_all();
-    drop((appends, snapshots));
-    t.cluster().slow_services(Duration::ZERO);
-    all_agree(t).await
+    let has_campaigned = || term_of(t, follower) != term;
+    until(t, SENDING, || !snapshots.is_empty() || has_campaigned()).await;
+    let mut _unanswered = None;
+    if is_applied {
+        drop((lost, held));
+        until(t, SENDING, || t.last_applied(follower) > before + 1 || has_campaigned()).await;
+    } else if obstacle == Obstacle::HeldRequests {
+        // The follower must not hear of the commit. Many leaders tell it as soon as it happens, or as soon as a reply arrives.
+        _unanswered = Some(t.cluster().hold(replies));
+        held.release(
+            |sent| !matches!(sent.request, Description::AppendEntries { leader_commit, .. } if leader_commit > before),
+        );
+        t.sleep(MOMENT).await;
+    }
+    let has_arisen = !snapshots.is_empty() && !has_campaigned() && (t.last_applied(follower) > before) == is_applied;
+    drop(snapshots);
+    t.sleep(MOMENT).await;
+    Ok(has_arisen)
 }
 
 /// Crashes a follower, and lets the others commit so much that it needs a snapshot to catch up. The follower is down

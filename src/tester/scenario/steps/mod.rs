@@ -53,6 +53,7 @@ use std::fmt;
 use std::time::Duration;
 
 use block::StepBlock;
+pub(super) use interpreter::step_runner::run_pair;
 use part::StepPrinter;
 use table::Step;
 use value::Unwritten;

@@ -111,7 +111,7 @@ impl Step {
             Step::KeepSubmitting { .. } | Step::AimFaults { .. } | Step::ChainFaults { .. } => lab.has_raft(),
             Step::Submit { .. } => lab == Machine,
             Step::TakeOver { .. } => lab == MovingShards,
-            Step::Move { .. } | Step::Query { number: Some(_), .. } => matches!(lab, Controller | Sharded),
+            Step::Query { number: Some(_), .. } => matches!(lab, Controller | Sharded),
             Step::Reach { .. } | Step::Isolate { .. } => !matches!(lab, Raft | Machine | Sharded),
             _ if self.is_configuration() => matches!(lab, Controller | Sharded | MovingShards),
             _ if self.key().is_some() => !matches!(lab, Raft | Controller | Machine),

@@ -172,7 +172,7 @@ steps! {
         Join("join") { "" groups: Gids, "by" client: Option<Client> }
         /// Removes groups. In `shardkv1`, their servers then stay down until they join again, and the last group does not leave.
         Leave("leave") { "" groups: Gids, "by" client: Option<Client> }
-        /// Assigns a shard to a group.
+        /// Assigns a shard to a group. In `shardkv1`, nothing happens unless that group has joined.
         Move("move shard") { "" shard: Shard, "to" group: GroupNumber, "by" client: Option<Client> }
         /// Reads the newest configuration, or the one with this number. The rules check it.
         Query("query") { "" number: Option<Number>, "by" client: Option<Client> }
@@ -184,7 +184,7 @@ steps! {
         /// Injects targeted faults in rounds for this time, and at least once. Each round brings about a situation, disturbs the servers at that instant, heals, and leaves
         /// them idle. All open calls must then return. It needs at least three servers. `without crashes` suits a Raft that
         /// saves nothing yet. `without commands` also leaves out crashes, and only needs elections. With a library, reads or
-        /// changes of membership can go on during the rounds. For a student's Raft in Go, a few fixed rounds follow, unless the time is 0.
+        /// changes of membership can go on during the rounds. Except with a library, a few fixed rounds follow, unless the time is 0.
         AimFaults("aim faults") { "for" time: Time, "without" without: Option<Unwritten>, "with" with: Option<Feature> }
         /// Like `aim faults`, but each round blocks some work, lets the servers move on, forces a snapshot, restarts them, and
         /// only then unblocks the work. Clients are idle otherwise, so the rounds are cheap.

@@ -67,14 +67,18 @@ impl OperationQueue {
     }
 }
 
+/// Returns the highest number of a client that the steps use.
+pub(super) fn last_client(steps: &StepBlock) -> u32 {
+    let last_of = |step: &Step| match step {
+        Step::KeepSubmitting { .. } | Step::AimFaults { .. } | Step::ChainFaults { .. } => Some(LOAD_CLIENTS),
+        _ => step.client().map(ClientId::number),
+    };
+    steps.flattened().iter().filter_map(|line| last_of(&line.step)).max().unwrap_or(0)
+}
+
 impl TestClients {
-    /// Creates all clients that the steps use, so that they have the same numbers as in the trace.
-    pub(super) fn of(t: &Tester, steps: &StepBlock) -> TestClients {
-        let last_of = |step: &Step| match step {
-            Step::KeepSubmitting { .. } | Step::AimFaults { .. } | Step::ChainFaults { .. } => Some(LOAD_CLIENTS),
-            _ => step.client().map(ClientId::number),
-        };
-        let last = steps.flattened().iter().filter_map(|line| last_of(&line.step)).max().unwrap_or(0);
+    /// Creates all clients through the `last` one, so that they have the same numbers as in the trace.
+    pub(super) fn of(t: &Tester, last: u32) -> TestClients {
         let of_controller = |_| {
             let controller = t.cluster().controller_client_of(&[]);
             SequentialClient::of(controller.client.clone(), Some(controller))

@@ -70,6 +70,16 @@ impl StepRunner {
         Ok(())
     }
 
+    /// Asks the controller which group has each shard.
+    pub(super) async fn owners(&self) -> Outcome<Vec<Gid>> {
+        if self.t.lab() == LabKind::Sharded {
+            return Ok(self.shared.administrator.in_turn(self.t.sharded().configuration()).await.shards.to_vec());
+        }
+        let operator = self.shared.clients.get(ClientId::new(0));
+        let controller = ControllerDriver::of(&self.t, operator.client.clone());
+        Ok(operator.in_turn(controller.query()).await?.shards.to_vec())
+    }
+
     pub(super) async fn take_over(&self, client: ClientId) {
         let operator = self.shared.clients.get(client);
         operator
@@ -89,7 +99,18 @@ impl StepRunner {
         let (gids, joins) = match request {
             ControllerRequest::Join(groups) => (groups.into_keys().collect(), true),
             ControllerRequest::Leave(gids) => (gids, false),
-            _ => return controller.query().await.map(drop),
+            ControllerRequest::Move { shard, gid } => {
+                let mut next = controller.query().await?;
+                if !next.groups.contains(&gid) {
+                    self.t.announce(format_args!("nothing changes: the groups are {:?}", next.groups));
+                    return Ok(());
+                }
+                next.number = next.number.wrapping_add(1);
+                next.shards[shard] = gid;
+                client.invoke(Invocation::ChangeConfigTo(next)).await;
+                return Ok(());
+            }
+            ControllerRequest::Query(_) => return controller.query().await.map(drop),
         };
         for gid in gids {
             let group = self.tester_of(gid)?;

@@ -20,6 +20,15 @@ pub(super) const LOAD_CLIENTS: u32 = 8;
 /// Distinguishes these values and groups from those of other steps.
 const OFFSET: u64 = 1_000;
 
+/// What the clients do from a targeted fault until the end of its round. Writes repair many bugs before anybody sees them.
+#[derive(Clone, Copy, PartialEq, Eq, Default)]
+pub(super) enum ClientActivity {
+    #[default]
+    Busy,
+    Reading,
+    Silent,
+}
+
 #[derive(Default)]
 pub(super) struct BackgroundLoad {
     /// Number of calls so far, and of those that have not returned.
@@ -28,6 +37,7 @@ pub(super) struct BackgroundLoad {
     busy: RefCell<BTreeSet<ClientId>>,
     /// Set while the rounds are for a Raft that only has elections.
     pub(super) is_off: Cell<bool>,
+    pub(super) activity: Cell<ClientActivity>,
     /// Whether calls have used the keys, and the key that does not exist at first.
     pub(super) has_keys: Cell<bool>,
     pub(super) has_missing_key: Cell<bool>,
@@ -47,7 +57,7 @@ impl StepRunner {
 
     /// Submits commands to all servers, or begins as many calls as there are free clients.
     pub(super) fn submit(&self, count: usize) {
-        if self.shared.load.is_off.get() {
+        if self.shared.load.is_off.get() || self.shared.load.activity.get() == ClientActivity::Silent {
             return;
         }
         if self.t.lab() == LabKind::Raft {
@@ -85,12 +95,15 @@ impl StepRunner {
         self.await_calls().await
     }
 
-    pub(super) fn begin_write(&self, key: &'static str, client: ClientId) {
+    /// Returns the value that it writes.
+    pub(super) fn begin_write(&self, key: &'static str, client: ClientId) -> String {
         let calls = &self.shared.load.calls;
         let value = element(OFFSET as usize, calls.replace(calls.get() + 1) as usize);
+        let written = value.clone();
         self.begin_call(async move |player| {
-            player.operate(KvOp::Put { key, value: &value }, None, client, None).await.map(drop)
+            player.operate(KvOp::Put { key, value: &written }, None, client, None).await.map(drop)
         });
+        value
     }
 
     /// Returns the keys that the calls use. With groups, they are in different shards.
@@ -121,6 +134,7 @@ impl StepRunner {
                 let key = self.pick(self.keys());
                 let value = &element(OFFSET as usize, number as usize);
                 let operation = match self.draw(|random| random.below(8)) {
+                    _ if self.shared.load.activity.get() == ClientActivity::Reading => KvOp::Get { key },
                     0..3 => KvOp::Get { key },
                     3..7 if !lab.has_versions() => KvOp::Append { key, value },
                     _ => KvOp::Put { key, value },
@@ -151,12 +165,17 @@ impl StepRunner {
 
     /// Checks that all calls return. There must be no faults.
     pub(super) async fn await_calls(&self) -> Outcome {
-        let have_returned = until(&self.t, COMPLETION, || !self.has_open_calls()).await;
+        until(&self.t, COMPLETION, || !self.has_open_calls()).await;
+        self.check_calls_returned(Fact::UnfinishedAfterFaults { time: COMPLETION })
+    }
+
+    /// Fails if a call is still open. `wait` says how long the test has waited, and under which faults.
+    pub(super) fn check_calls_returned(&self, wait: Fact) -> Outcome {
         self.check_background()?;
-        if have_returned {
+        if !self.has_open_calls() {
             return Ok(());
         }
-        let mut evidence = vec![Fact::UnfinishedAfterFaults { time: COMPLETION }];
+        let mut evidence = vec![wait];
         evidence.extend(self.t.unfinished_operations());
         self.t.fail_check(Check::Completion, vec![], evidence)
     }

@@ -9,12 +9,13 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::clients::{OperationQueue, TestClients};
+use super::clients::{OperationQueue, TestClients, last_client};
 use super::faults::StepFaults;
-use super::load::BackgroundLoad;
+use super::load::{BackgroundLoad, LOAD_CLIENTS};
 use crate::sim::base::{Gid, Random, ServerId, Term};
 use crate::sim::evidence::Fact;
 use crate::sim::executor::JoinHandle;
+use crate::sim::trace::pairs::DisturbedSituation;
 use crate::tester::cluster::{Check, Evidence, Failure, LabKind, Step as Outcome};
 use crate::tester::scenario::steering::until;
 use crate::tester::scenario::steps::block::{StepBlock, StepLine};
@@ -25,7 +26,7 @@ use crate::tester::scenario::tester::{Play, Tester};
 /// Performs the steps of a test.
 pub(in crate::tester::scenario::steps) fn run_steps(steps: StepBlock, t: Tester) -> Play {
     Box::pin(async move {
-        let clients = TestClients::of(&t, &steps);
+        let clients = TestClients::of(&t, last_client(&steps));
         let player = StepRunner::new(t, Rc::new(SharedStepState { clients, ..SharedStepState::default() }));
         if player.t.lab() == LabKind::MovingShards {
             player.store_first_configuration().await?;
@@ -36,6 +37,13 @@ pub(in crate::tester::scenario::steps) fn run_steps(steps: StepBlock, t: Tester)
         player.shared.background.borrow_mut().extend(player.shared.writers.take());
         player.await_background(FOREVER).await
     })
+}
+
+/// Plays one pair of the targeted faults in several rounds, for a scenario that is only about this pair.
+pub(in crate::tester::scenario) async fn run_pair(t: Tester, pair: DisturbedSituation, rounds: u64) -> Outcome {
+    let clients = TestClients::of(&t, LOAD_CLIENTS);
+    let player = StepRunner::new(t, Rc::new(SharedStepState { clients, ..SharedStepState::default() }));
+    player.repeat_pair(pair, rounds).await
 }
 
 /// Longer than any test.

@@ -16,8 +16,8 @@ use crate::tester::scenario::steps::table::Step;
 pub(super) struct Callers {
     /// Whether the first configuration is being stored. Steps only begin after that.
     pub(super) is_setting_up: bool,
-    /// The groups of each configuration that a controller has asked for, by its number. Competing ones share a number.
-    configurations: BTreeMap<u64, Vec<BTreeSet<base::Gid>>>,
+    /// Each configuration that a controller has asked for, by its number. Competing ones share a number.
+    configurations: BTreeMap<u64, Vec<ShardAssignment>>,
     pub(super) departed: BTreeSet<base::Gid>,
     isolated: BTreeSet<ClientId>,
 }
@@ -54,12 +54,19 @@ fn configure(request: &ControllerRequest, client: Option<Client>) -> Step {
 }
 
 impl Callers {
-    /// Returns the step that leads to a configuration. The tester changes one group at a time.
+    /// Returns the step that leads to a configuration. The tester changes one group or one shard at a time.
     fn change_to(&mut self, next: &ShardAssignment, client: Option<Client>) -> Option<Step> {
-        let groups: BTreeSet<base::Gid> = next.groups.iter().copied().collect();
-        self.configurations.entry(next.number).or_default().push(groups.clone());
+        let groups_of = |one: &ShardAssignment| BTreeSet::from_iter(one.groups.iter().copied());
+        let groups = groups_of(next);
+        self.configurations.entry(next.number).or_default().push(next.clone());
         let earlier = self.configurations.get(&next.number.checked_sub(1)?)?;
-        let gid = *earlier.iter().map(|old| old ^ &groups).find(|changed| changed.len() == 1)?.first()?;
+        let Some(changed) = earlier.iter().map(|old| &groups_of(old) ^ &groups).find(|changed| changed.len() == 1)
+        else {
+            let old = earlier.iter().find(|old| old.groups == next.groups)?;
+            let shard = (0..base::SHARDS).find(|shard| old.shards[*shard] != next.shards[*shard])?;
+            return Some(Step::Move { shard: Shard(shard), group: GroupNumber(next.shards[shard]), client });
+        };
+        let gid = *changed.first()?;
         if groups.contains(&gid) {
             self.departed.remove(&gid);
             return Some(Step::Join { groups: Gids(vec![gid]), client });

@@ -54,7 +54,9 @@ impl CallsSoFar {
     fn note(&mut self, call: &Step, client: ClientId, lab: LabKind) {
         match call {
             Step::Unlock { name, .. } => _ = self.locks.remove(&(client, name.0.clone())),
-            Step::Join { .. } | Step::Leave { .. } if lab == LabKind::MovingShards => _ = self.changing.insert(client),
+            Step::Join { .. } | Step::Leave { .. } | Step::Move { .. } if lab == LabKind::MovingShards => {
+                _ = self.changing.insert(client)
+            }
             Step::Isolate { .. } => {
                 self.isolated.insert(client);
                 self.has_open_change |= self.changing.remove(&client);

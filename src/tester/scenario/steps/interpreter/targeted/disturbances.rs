@@ -6,8 +6,8 @@ use crate::sim::net::MessageFilter;
 use crate::sim::trace::pairs::Disturbance;
 use crate::sim::trace::{RpcKind, TraceEvent};
 use crate::tester::cluster::{FaultGuard, HoldGuard, LabKind, PlannedStall, Step as Outcome};
-use crate::tester::scenario::steering::revive_all;
-use crate::tester::scenario::trigger::Trigger;
+use crate::tester::scenario::steering::{newest_leader, revive_all, until};
+use crate::tester::scenario::trigger::{PATIENCE, Trigger};
 
 /// Enough commands for two snapshots of the tester's service.
 pub(super) const BURST: usize = 20;
@@ -42,6 +42,7 @@ impl TargetedRound<'_> {
             Disturbance::HeldMessages | Disturbance::Retry => return Ok(kept.iter().any(|held| !held.is_empty())),
             Disturbance::Snapshot => return Ok(self.deliver_snapshot(server).await),
             Disturbance::SameLeader => return Ok(self.elect_again(server).await),
+            Disturbance::Burst => return Ok(self.deliver_burst(server).await),
             Disturbance::Crash => self.restart(server).await?,
             Disturbance::Move => self.player.move_shards_of(self.t.gid()),
             Disturbance::Stall => self.stall(server).await,
@@ -83,6 +84,45 @@ impl TargetedRound<'_> {
         let is_sent = self.submit_until(&sent).await.is_some();
         self.sleep(10..=20).await;
         is_sent
+    }
+
+    /// Pauses a follower while the leader changes, so that it handles the requests of both leaders at once. If the server
+    /// leads, the burst goes to one of its followers.
+    async fn deliver_burst(&self, server: ServerId) -> bool {
+        until(&self.t, PATIENCE, || newest_leader(&self.t).is_some()).await;
+        let Some(old) = newest_leader(&self.t) else { return false };
+        let follower = if server == old { self.t.after(old, 1) } else { server };
+        let appends = MessageFilter::REQUESTS.of(RpcKind::AppendEntries).from(old);
+        let appended = || {
+            Trigger::new(&self.t, 1, move |event| match *event {
+                TraceEvent::RequestDelivered { call, .. } if call.kind == RpcKind::AppendEntries => {
+                    (call.to == follower).then_some(follower)
+                }
+                _ => None,
+            })
+        };
+        // With five servers, the others elect a leader that replaces the entries which only this follower has stored.
+        let others = self.t.servers().filter(|other| ![old, follower].contains(other));
+        let mut lost: Vec<FaultGuard> = others.map(|other| self.lose(appends.to(other))).collect();
+        let elected = Trigger::election(&self.t, move |leader| leader != follower);
+        self.player.submit(self.number(0..=2) as usize);
+        appended().wait().await;
+        self.sleep(5..=10).await;
+
+        let _paused = self.t.cluster().pause(follower);
+        // A vote request would tell the follower of the new term, so that it refuses the old leader.
+        let _votes = self.lose(MessageFilter::REQUESTS.of(RpcKind::RequestVote).to(follower));
+        self.player.submit(1);
+        let has_old_request = appended().wait().await.is_some();
+        lost.push(self.lose(appends));
+        if elected.wait().await.is_none() {
+            return false;
+        }
+        drop(lost);
+        self.player.submit(self.number(0..=1) as usize);
+        let has_new_request = appended().wait().await.is_some();
+        self.sleep(1..=5).await;
+        has_old_request && has_new_request
     }
 
     /// Lets a server win the next election. If it leads, it gets calls that it cannot commit in its current term.

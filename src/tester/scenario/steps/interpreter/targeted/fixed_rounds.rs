@@ -1,7 +1,5 @@
-//! Chooses the rounds that end a test in Go, and repeats each until its situation has arisen.
+//! Chooses the rounds that end a test, and repeats each until its situation has arisen.
 
-use std::future::ready;
-use std::pin::Pin;
 use std::time::Duration;
 
 use super::IDLE;
@@ -14,15 +12,6 @@ use crate::tester::scenario::steps::value::Unwritten;
 
 /// No round begins this close to the test's time limit.
 const RESERVE: Duration = Duration::from_secs(30);
-
-/// Keeps the code of some rounds out of builds without Go. The same condition in an `async fn` would not: the compiler
-/// generates code for each `await` there.
-pub(super) fn only_with_go<'a, F>(rounds: impl FnOnce() -> F) -> Pin<Box<dyn Future<Output = Outcome> + 'a>>
-where
-    F: Future<Output = Outcome> + 'a,
-{
-    if cfg!(feature = "go") { Box::pin(rounds()) } else { Box::pin(ready(Ok(()))) }
-}
 
 impl StepRunner {
     /// A shrunk test asks for a single round, with no time. A majority must remain without one server.
@@ -90,6 +79,10 @@ impl StepRunner {
     }
 
     async fn aim_at_timeout(&self) -> Outcome {
+        // Only a goroutine can be stalled between its timeout and its cleanup.
+        if self.t.is_rust() {
+            return Ok(());
+        }
         self.aim_at(FaultTarget::ResultAfterTimeout, async |round| Ok(round.commit_after_timeout().await)).await
     }
 

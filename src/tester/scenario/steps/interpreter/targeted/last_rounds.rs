@@ -5,11 +5,10 @@ use std::time::Duration;
 
 use super::disturbances::BURST;
 use super::round::TargetedRound;
-use crate::sim::base::Index;
 use crate::sim::net::MessageFilter;
 use crate::sim::trace::{RpcKind, SlowPart, TraceEvent};
-use crate::tester::cluster::{Retry, SNAPSHOT_INTERVAL, Step as Outcome};
-use crate::tester::scenario::steering::{all_agree, await_catch_up, revive_all, until};
+use crate::tester::cluster::{Retry, Step as Outcome};
+use crate::tester::scenario::steering::{all_agree, await_catch_up, commit_until_snapshot_in, revive_all, until};
 use crate::tester::scenario::trigger::{PATIENCE, Trigger};
 
 /// The time in which a leader tells its commit index, or applies what it has committed. It is shorter than most timeouts.
@@ -35,7 +34,7 @@ impl TargetedRound<'_> {
     /// after the next snapshots.
     pub(super) async fn overtake_service(&self) -> Outcome<bool> {
         let follower = self.follower;
-        self.commit_until_snapshot_in(2).await?;
+        commit_until_snapshot_in(&self.t, 2).await?;
         let slow = self.t.cluster().slow_down(follower, SlowPart::Service, SLOW_SERVICE);
         self.player.submit(2);
         self.t.sleep(HEARTBEATS).await;
@@ -74,7 +73,7 @@ impl TargetedRound<'_> {
     /// A leader takes a snapshot of an entry of whose commit nobody hears, and restarts. Its successor knows less.
     pub(super) async fn restart_with_snapshot_ahead(&self) -> Outcome<bool> {
         let servers = self.t.servers().count();
-        self.commit_until_snapshot_in(1).await?;
+        commit_until_snapshot_in(&self.t, 1).await?;
         let Some(leader) = self.t.any_leader() else { return Ok(false) };
         let stored = Trigger::new(&self.t, servers as u64 / 2, move |event| match *event {
             TraceEvent::Saved { server, .. } if server.server != leader => Some(server.server),
@@ -97,16 +96,5 @@ impl TargetedRound<'_> {
         self.t.sleep(2 * HEARTBEATS).await;
         await_catch_up(&self.t).await;
         Ok(is_ahead)
-    }
-
-    /// Commits commands on all servers, until their services take a snapshot after so many more.
-    async fn commit_until_snapshot_in(&self, commands: Index) -> Outcome {
-        for _ in 0..SNAPSHOT_INTERVAL {
-            let index = self.t.one(self.t.random_command(), self.t.servers().count(), Retry::Allowed).await?;
-            if (index + commands + 1).is_multiple_of(SNAPSHOT_INTERVAL) {
-                break;
-            }
-        }
-        Ok(())
     }
 }

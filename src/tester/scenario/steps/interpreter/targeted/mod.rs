@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `round` | The group and the faults of one round |
 //! | `situations` | Brings a situation about, and waits for its instant |
+//! | `unknown_commit`, `left_behind` | Two situations that need several steps |
 //! | `disturbances` | What happens then |
 //! | `fixed_rounds` | Chooses the rounds at the end of a test, and repeats those that miss |
 //! | `last_rounds` | Fixed rounds at the end of a test of Raft, for rare branches of its duties |
@@ -22,6 +23,7 @@ mod last_rounds;
 mod late_request;
 mod late_result;
 mod late_writes;
+mod left_behind;
 mod missing_keys;
 mod moved_retry;
 mod moves;
@@ -31,20 +33,22 @@ mod repeated_move;
 mod round;
 mod service_rounds;
 mod situations;
+mod unknown_commit;
 
 use std::time::Duration;
 
 use self::chains::BlockedWork;
-use self::fixed_rounds::only_with_go;
+use self::moves::OwnedShard;
 use self::round::TargetedRound;
+use super::load::ClientActivity;
 use super::step_runner::StepRunner;
-use crate::sim::base::{ClientId, OrderBy as _};
+use crate::sim::base::{ClientId, OrderBy as _, Random};
 use crate::sim::trace::pairs::{DISTURBANCES, Disturbance, DisturbedSituation, SITUATIONS, Situation};
 use crate::tester::cluster::library::Feature;
 use crate::tester::cluster::{HoldGuard, LabKind, Step as Outcome};
 use crate::tester::scenario::library::healthy::members_agree;
 use crate::tester::scenario::library::reads::BackgroundReader;
-use crate::tester::scenario::steering::all_agree;
+use crate::tester::scenario::steering::{all_agree, await_catch_up};
 use crate::tester::scenario::steps::value::Unwritten;
 
 /// The usual time without new calls after a round. Further calls often hide that something is stuck.
@@ -54,10 +58,19 @@ const IDLE: Duration = Duration::from_millis(500);
 const LONG_IDLE: Duration = Duration::from_secs(3);
 
 /// Returns the first pair of each situation, then the second one of each, and so on.
+///
+/// A follower that is left behind comes last in each turn. Many services fail there, which would hide their other bugs.
 fn situations_in_turn(pairs: &[DisturbedSituation]) -> Vec<DisturbedSituation> {
+    let turn =
+        |pair: &DisturbedSituation| pairs.iter().filter(|other| other.0 == pair.0).position(|other| other == pair);
     let mut ordered = pairs.to_vec();
-    ordered.order_by_key(|pair| pairs.iter().filter(|other| other.0 == pair.0).position(|other| other == pair));
+    ordered.order_by_key(|pair| (turn(pair), pair.0 == Situation::LeftBehind));
     ordered
+}
+
+/// Returns whether a disturbance consists of calls, or needs their entries.
+fn needs_calls(disturbance: Disturbance) -> bool {
+    matches!(disturbance, Disturbance::Snapshot | Disturbance::Retry | Disturbance::Move)
 }
 
 impl StepRunner {
@@ -74,32 +87,86 @@ impl StepRunner {
         self.check_service().await?;
         let mut pairs = self.possible_pairs(without);
         pairs.iter().for_each(|pair| deployment.pairs.borrow_mut().possible.insert(*pair));
-        self.draw(|random| random.shuffle(&mut pairs));
-        // With groups, a run only has time for a few rounds. Each situation should have one.
-        if self.t.has_closing_phases() && self.t.lab().has_groups() {
-            pairs = situations_in_turn(&pairs);
+        // With groups, the time is only enough for a few rounds. The first turn is finished nevertheless.
+        let mut required = 0;
+        if self.has_fixed_rounds(time) && self.t.lab().has_groups() {
+            required = pairs.chunk_by(|one, next| one.0 == next.0).count();
         }
-        let (mut order, mut again) = (pairs.into_iter().cycle(), None);
-        while let Some(pair) = again.or_else(|| order.next()) {
-            if let Some(round) = TargetedRound::begin(self).await? {
-                let _reader = (with == Some(Feature::Reads)).then(|| BackgroundReader::begin(&self.t));
-                round.run(pair, with == Some(Feature::Changes)).await?;
-            }
-            let is_missing = self.t.has_closing_phases() && !deployment.pairs.borrow().reached.has(pair.0);
-            again = (is_missing && again.is_none()).then_some(pair);
-            self.heal()?;
-            self.await_calls().await?;
-            self.t.sleep(if self.t.now() + IDLE < end { IDLE } else { LONG_IDLE }).await;
-            self.check_service().await?;
-            if self.t.now() >= end {
-                break;
+        self.draw(|random| random.shuffle(&mut pairs));
+        let mut activities = self.t.stream("client activity", self.t.now().as_micros());
+        'rounds: for (played, pair) in (1..).zip(situations_in_turn(&pairs).into_iter().cycle()) {
+            for is_last_try in [false, true] {
+                let activity = self.draw_activity(pair, &mut activities);
+                let lent = self.play_pair(pair, activity, with).await?;
+                let is_settled = is_last_try || time.is_zero() || deployment.pairs.borrow().has_arisen(pair.0);
+                let may_end = is_settled && played >= required || self.spare_time().is_zero();
+                self.end_round(if may_end && self.t.now() + IDLE >= end { LONG_IDLE } else { IDLE }, lent).await?;
+                if may_end && self.t.now() >= end {
+                    break 'rounds;
+                }
+                if is_settled {
+                    break;
+                }
             }
         }
         if self.has_fixed_rounds(time) {
-            only_with_go(|| self.end_aimed_faults(without)).await?;
+            self.end_aimed_faults(without).await?;
         }
         self.shared.load.is_off.set(false);
         Ok(())
+    }
+
+    /// Plays only one pair, with silent clients. This is for tests that are about that pair.
+    pub(super) async fn repeat_pair(&self, pair: DisturbedSituation, rounds: u64) -> Outcome {
+        self.prepare_rounds().await?;
+        self.write_all_keys().await?;
+        self.t.deployment().pairs.borrow_mut().possible.insert(pair);
+        for _ in 0..rounds {
+            let lent = self.play_pair(pair, ClientActivity::Silent, None).await?;
+            self.end_round(IDLE, lent).await?;
+        }
+        Ok(())
+    }
+
+    fn draw_activity(&self, (situation, disturbance): DisturbedSituation, random: &mut Random) -> ClientActivity {
+        if needs_calls(disturbance) {
+            return ClientActivity::Busy;
+        }
+        if situation.hides_commit() {
+            return ClientActivity::Silent;
+        }
+        match random.below(4) {
+            0 => ClientActivity::Silent,
+            1 if !self.keys().is_empty() => ClientActivity::Reading,
+            _ => ClientActivity::Busy,
+        }
+    }
+
+    async fn play_pair(
+        &self,
+        pair: DisturbedSituation,
+        activity: ClientActivity,
+        with: Option<Feature>,
+    ) -> Outcome<Option<OwnedShard>> {
+        let Some(round) = TargetedRound::begin(self).await? else { return Ok(None) };
+        let _reader = (with == Some(Feature::Reads)).then(|| BackgroundReader::begin(&self.t));
+        round.run(pair, activity, with == Some(Feature::Changes)).await
+    }
+
+    /// Ends all faults, leaves the servers alone for the `idle` time, and checks them.
+    async fn end_round(&self, idle: Duration, lent: Option<OwnedShard>) -> Outcome {
+        self.heal()?;
+        self.await_calls().await?;
+        self.t.sleep(idle).await;
+        let was_silent = self.shared.load.activity.take() == ClientActivity::Silent;
+        if was_silent && self.t.lab() == LabKind::Raft && self.t.has_closing_phases() && !self.shared.load.is_off.get()
+        {
+            await_catch_up(&self.t).await;
+        }
+        if let Some(shard) = lent {
+            self.return_shard(shard).await?;
+        }
+        self.check_service().await
     }
 
     /// Blocks each kind of work in turn, in a random order.
@@ -107,7 +174,7 @@ impl StepRunner {
         if self.has_fixed_rounds(time) && self.t.lab().has_groups() && self.spare_time() / 2 > time {
             self.t.let_crashes_end_calls();
             self.heal()?;
-            only_with_go(|| self.start_group_late()).await?;
+            self.start_group_late().await?;
         }
         let end = self.t.now() + time;
         self.prepare_rounds().await?;
@@ -118,7 +185,7 @@ impl StepRunner {
         let mut late = Vec::new();
         for blocked in std::iter::repeat_with(|| self.draw_blocked_work()).flatten() {
             // Only one rule can copy a request, and this round has its own.
-            let copies_itself = blocked == BlockedWork::OvertakenCall && self.t.has_closing_phases();
+            let copies_itself = blocked == BlockedWork::OvertakenCall;
             let mut copies = if has_copies && !copies_itself { self.copy_requests() } else { vec![] };
             if let Some(round) = TargetedRound::begin(self).await? {
                 round.chain(blocked).await?;
@@ -137,7 +204,7 @@ impl StepRunner {
             }
         }
         if self.has_fixed_rounds(time) {
-            only_with_go(|| self.end_chained_faults()).await?;
+            self.end_chained_faults().await?;
         }
         Ok(())
     }
@@ -155,7 +222,11 @@ impl StepRunner {
         let situations = SITUATIONS.into_iter().filter(|(situation, _)| match situation {
             Situation::SnapshotSent | Situation::SnapshotInstalled => has_snapshots,
             Situation::Batch | Situation::CallOpen => without != Some(Unwritten::Commands),
-            Situation::Restored => without.is_none(),
+            Situation::Restored | Situation::CommitUnknown => without.is_none(),
+            Situation::DepartureUnknown => lab.has_groups() && without.is_none(),
+            // The shard's return includes a crash.
+            Situation::LeftBehind if lab.has_groups() => without.is_none(),
+            Situation::LeftBehind => !self.keys().is_empty() && self.t.servers().count() >= 3,
             Situation::ShardInTransit => lab.has_groups(),
             _ => true,
         });
@@ -168,6 +239,7 @@ impl StepRunner {
         });
         situations
             .flat_map(|(situation, _)| disturbances.clone().map(move |(disturbance, _)| (situation, disturbance)))
+            .filter(|(situation, disturbance)| !situation.hides_commit() || !needs_calls(*disturbance))
             .collect()
     }
 

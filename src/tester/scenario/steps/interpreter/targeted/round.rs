@@ -1,9 +1,10 @@
 //! The group and the faults of one round.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
+use super::moves::OwnedShard;
 use crate::sim::base::ServerId;
 use crate::sim::net::MessageFilter;
 use crate::sim::net::rules::Lose;
@@ -12,6 +13,7 @@ use crate::sim::trace::{SlowPart, TraceEvent};
 use crate::tester::cluster::{FaultGuard, SlowdownGuard, Step as Outcome};
 use crate::tester::scenario::library::changes::change_at_random;
 use crate::tester::scenario::steering::until;
+use crate::tester::scenario::steps::interpreter::load::ClientActivity;
 use crate::tester::scenario::steps::interpreter::step_runner::StepRunner;
 use crate::tester::scenario::steps::value::Time;
 use crate::tester::scenario::tester::Tester;
@@ -28,6 +30,8 @@ pub(super) struct TargetedRound<'a> {
     pub(super) leader: ServerId,
     pub(super) follower: ServerId,
     slowdowns: RefCell<Vec<SlowdownGuard>>,
+    /// The single shard that the round has moved.
+    pub(super) lent: Cell<Option<OwnedShard>>,
 }
 
 impl<'a> TargetedRound<'a> {
@@ -45,27 +49,45 @@ impl<'a> TargetedRound<'a> {
             return Ok(None);
         }
         let follower = player.pick(&followers);
-        Ok(Some(TargetedRound { player, t, leader, follower, slowdowns: RefCell::default() }))
+        Ok(Some(TargetedRound { player, t, leader, follower, slowdowns: RefCell::default(), lent: Cell::default() }))
     }
 
-    pub(super) async fn run(self, pair @ (situation, disturbance): DisturbedSituation, has_changes: bool) -> Outcome {
+    /// Returns the shard that the caller has to move back, once it has ended all faults.
+    pub(super) async fn run(
+        self,
+        pair @ (situation, disturbance): DisturbedSituation,
+        activity: ClientActivity,
+        has_changes: bool,
+    ) -> Outcome<Option<OwnedShard>> {
         self.add_conditions();
         let _stalls = self.once_in(2).then(|| self.stall_reactions());
         let kept = self.keep_messages_for(disturbance).await;
         if has_changes && self.once_in(2) {
             self.change_members();
         }
-        let Some(server) = self.bring_about(situation).await? else { return Ok(()) };
+        let Some(server) = self.bring_about(situation).await? else { return Ok(self.lent.get()) };
+        self.t.deployment().pairs.borrow_mut().arisen.insert(pair);
         if has_changes {
             self.change_members();
         }
         let names = (SITUATIONS[situation as usize].1, DISTURBANCES[disturbance as usize].1);
-        self.t.announce(format_args!("aims at {}: {}, then {}", self.t.number_in_run(server), names.0, names.1));
+        let clients = match activity {
+            ClientActivity::Busy => "",
+            ClientActivity::Reading => ", and clients only read",
+            ClientActivity::Silent => ", and clients are silent",
+        };
+        self.t.announce(format_args!(
+            "aims at {}: {}, then {}{clients}",
+            self.t.number_in_run(server),
+            names.0,
+            names.1
+        ));
+        self.player.shared.load.activity.set(activity);
         if self.disturb(disturbance, server, kept).await? {
             self.t.deployment().pairs.borrow_mut().reached.insert(pair);
         }
         self.sleep(20..=200).await;
-        Ok(())
+        Ok(self.lent.get())
     }
 
     fn change_members(&self) {

@@ -27,6 +27,9 @@ impl TargetedRound<'_> {
             Situation::CallOpen => self.submit_until(&Trigger::new(&self.t, self.number(1..=3), accepting)).await,
             Situation::ShardInTransit => self.shard_in_transit().await,
             Situation::Restored => self.restored().await?,
+            Situation::CommitUnknown => self.hide_commit().await?,
+            Situation::DepartureUnknown => self.hide_departure().await?,
+            Situation::LeftBehind => self.leave_reachable_follower_behind().await?,
         })
     }
 
@@ -81,11 +84,14 @@ impl TargetedRound<'_> {
         self.player.submit(self.number(0..=3) as usize);
         self.sleep(0..=300).await;
         drop((cut, unanswered));
-        let deposed = Trigger::new(&self.t, 1, move |event| match *event {
-            TraceEvent::StateChanged { server, is_leader: false, .. } if server.server == old => Some(old),
+        self.deposed(old).wait().await
+    }
+
+    pub(super) fn deposed(&self, leader: ServerId) -> Trigger {
+        Trigger::new(&self.t, 1, move |event| match *event {
+            TraceEvent::StateChanged { server, is_leader: false, .. } if server.server == leader => Some(leader),
             _ => None,
-        });
-        deposed.wait().await
+        })
     }
 
     /// The first entries of a group after a change of the configuration are the stages of its moves.
