@@ -21,7 +21,7 @@ runs_in() { zstd -dcf <"$1" | jq -er '.tests[] | "\(.test) \([.runs[][1]])"' | L
 keeps_runs() {
     local earlier later
     { earlier=$(runs_in "$1") && later=$(runs_in "$2"); } || fail "$1 or $2 is not a baseline"
-    [ -z "$(LC_ALL=C comm -23 <(echo "$earlier") <(echo "$later") | grep -Ev "${3:-^$}")" ]
+    ! grep -qEv "${3:-^$}" < <(LC_ALL=C comm -23 <(echo "$earlier") <(echo "$later"))
 }
 
 # Prints the baseline that a release had in ci/baseline.json.

@@ -1,5 +1,6 @@
 //! The tests find a bug, and their situations arise, whatever the design of the Raft. `designs.rs` looks for false alarms in the
 //! same designs. `DESIGNS=0..10` chooses other seeds, and `--no-capture` shows a line for each solution.
+#![expect(clippy::print_stdout, reason = "the sweeps are measurements, and show their results")]
 
 use std::collections::BTreeMap;
 
