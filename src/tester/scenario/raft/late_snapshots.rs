@@ -133,7 +133,9 @@ async fn needless_snapshot(t: &Tester, follower: ServerId, obstacle: Obstacle, i
         return Ok(false);
     }
     // Some leaders only send one request at a time, so the first command must be the one that the snapshot ends with.
-    commit_until_snapshot_in(t, 1).await?;
+    // A leader whose replies are lost repeats its requests, and needs some heartbeats before the snapshot to tell its commit.
+    let covered = if is_applied && obstacle == Obstacle::LostReplies { 5 } else { 1 };
+    commit_until_snapshot_in(t, covered).await?;
     let Some(leader) = newest_leader(t).filter(|leader| *leader != follower) else { return Ok(false) };
     let (term, before) = (term_of(t, follower), t.last_applied(follower));
 
@@ -149,7 +151,7 @@ async fn needless_snapshot(t: &Tester, follower: ServerId, obstacle: Obstacle, i
         TraceEvent::SnapshotTaken { server, .. } => (server.server == leader).then_some(leader),
         _ => None,
     });
-    submit_many(t, leader, 3).await;
+    submit_many(t, leader, covered + 2).await;
     compacted.wait().await;
     drop(slow);
     if obstacle == Obstacle::HeldRequests {
@@ -161,7 +163,7 @@ async fn needless_snapshot(t: &Tester, follower: ServerId, obstacle: Obstacle, i
     let mut _unanswered = None;
     if is_applied {
         drop((lost, held));
-        until(t, SENDING, || t.last_applied(follower) > before + 1 || has_campaigned()).await;
+        until(t, SENDING, || t.last_applied(follower) > before + covered || has_campaigned()).await;
     } else if obstacle == Obstacle::HeldRequests {
         // The follower must not hear of the commit. Many leaders tell it as soon as it happens, or as soon as a reply arrives.
         _unanswered = Some(t.cluster().hold(replies));
@@ -170,7 +172,8 @@ async fn needless_snapshot(t: &Tester, follower: ServerId, obstacle: Obstacle, i
         );
         t.sleep(MOMENT).await;
     }
-    let has_arisen = !snapshots.is_empty() && !has_campaigned() && (t.last_applied(follower) > before) == is_applied;
+    let has_arisen =
+        !snapshots.is_empty() && !has_campaigned() && (t.last_applied(follower) >= before + covered) == is_applied;
     drop(snapshots);
     t.sleep(MOMENT).await;
     Ok(has_arisen)
