@@ -23,9 +23,13 @@ impl ExcusedRequests {
         self.valid_until = at + VALIDITY;
     }
 
+    pub(in crate::tester::rules) fn has_one(&self, at: Instant) -> bool {
+        self.count > 0 && at <= self.valid_until
+    }
+
     /// Uses one up. Returns false if there is none.
     pub(in crate::tester::rules) fn take(&mut self, at: Instant) -> bool {
-        let has_one = self.count > 0 && at <= self.valid_until;
+        let has_one = self.has_one(at);
         self.count -= u32::from(has_one);
         has_one
     }

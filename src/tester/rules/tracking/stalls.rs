@@ -31,6 +31,10 @@ impl StallClock {
         Instant::START + at.since(Instant::START).saturating_sub(self.lag(at))
     }
 
+    pub(in crate::tester::rules) fn is_stopped(&self) -> bool {
+        self.stopped_at.is_some()
+    }
+
     /// Returns whether a stall has begun or ended at this very instant.
     pub(in crate::tester::rules) fn has_just_changed(&self, at: Instant) -> bool {
         self.changed_at == Some(at)

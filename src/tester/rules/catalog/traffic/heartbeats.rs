@@ -173,6 +173,8 @@ struct SendTime {
     at: Instant,
     /// The same instant without the sender's stalls. The rounds for earlier commands wait in a stalled goroutine.
     unstalled: Instant,
+    /// Whether a goroutine of the sender stalls now.
+    is_stalled: bool,
     /// How long the sender has computed.
     computed: ComputeTime,
 }
@@ -212,7 +214,7 @@ impl HeartbeatRate {
 
     fn appended(
         &mut self,
-        SendTime { at, unstalled, computed }: SendTime,
+        SendTime { at, unstalled, is_stalled, computed }: SendTime,
         call: RpcCall,
         (term, entries): (Term, usize),
         (prev_log_index, leader_commit): (Index, Index),
@@ -229,8 +231,13 @@ impl HeartbeatRate {
             peer.failures = 0;
         }
         let is_heartbeat = peer.appended(call.number, prev_log_index, entries, leader_commit);
+        if !is_heartbeat {
+            return Ok(());
+        }
+        // The rounds for the commands may be waiting in the stalled goroutine, so other requests must not use up their excuses.
+        let is_excused = if is_stalled { peer.commands.has_one(unstalled) } else { peer.commands.take(unstalled) };
         // A leader that follows a fixed schedule has missed its heartbeats during a pause, and sends them all now.
-        if !is_heartbeat || peer.commands.take(unstalled) || self.resumed == Some(at) {
+        if is_excused || self.resumed == Some(at) {
             return Ok(());
         }
         let tenure = self.tenures.of(call.from.server);
@@ -334,14 +341,15 @@ impl Checker for HeartbeatRate {
     fn observe(&mut self, world: &ObservedState, at: Instant, event: &TraceEvent<'_>) -> Result<(), Violation> {
         match *event {
             TraceEvent::RequestSent { call, computed, description, .. } => {
-                if world.stalls().of(call.from.server).has_just_changed(at) {
+                let clock = world.stalls().of(call.from.server);
+                if clock.has_just_changed(at) {
                     self.resumed = Some(at);
                 }
                 if call.kind == RpcKind::AppendEntries {
                     world.count_judged();
                 }
-                let unstalled = world.stalls().of(call.from.server).read(at);
-                return self.sent(SendTime { at, unstalled, computed }, call, description);
+                let time = SendTime { at, unstalled: clock.read(at), is_stalled: clock.is_stopped(), computed };
+                return self.sent(time, call, description);
             }
             TraceEvent::ReplyDelivered { call, description } => self.replied(at, call, description),
             // A call to an unreachable server only fails later.
@@ -574,7 +582,10 @@ mod tests {
             let mut history = led();
             history.heartbeat(0, 1, 1).at(310);
             (1..=30).for_each(|index| _ = history.accept(0, index, 1, 7));
-            history.append(0, 1, 1, 0, 30, 0).stall(0).at(2_310).end_stall(0).at(at);
+            history.append(0, 1, 1, 0, 30, 0).stall(0);
+            // Another goroutine goes on sending heartbeats.
+            (4..24).for_each(|tenth| _ = history.at(100 * tenth).append(0, 1, 1, 30, 0, 0));
+            history.at(2_310).end_stall(0).at(at);
             (0..30).for_each(|_| _ = history.append(0, 1, 1, 30, 0, 0));
             history
         };
