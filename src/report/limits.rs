@@ -91,14 +91,16 @@ pub(super) fn special_runs(summary: &CampaignResults) -> Vec<String> {
             "scheduling delays: {runs} had an error only when rerun with stalls and slow messages, as on a busy computer"
         ));
     }
+    lines.extend(checks_not_applied(summary));
+    lines
+}
+
+pub(super) fn checks_not_applied(summary: &CampaignResults) -> Option<String> {
     let mut skipped = Vec::new();
     for test in &summary.tests {
         skipped.extend(test.not_applicable.iter().map(|check| format!("`{check}` in {}", test.test.path())));
     }
-    if !skipped.is_empty() {
-        lines.push(format!("checks that do not apply to this implementation: {}", skipped.join(", ")));
-    }
-    lines
+    (!skipped.is_empty()).then(|| format!("checks that do not apply to this implementation: {}", skipped.join(", ")))
 }
 
 /// Returns one line for each reason why rules were not checked.

@@ -44,6 +44,9 @@ fn etcd_passes_and_mistakes_of_its_adapter_do_not() {
     ended.says(0, &["with the library go.etcd.io from ./_debian/go.etcd.io"]);
     assert!(!ended.stderr.contains("course tests"), "{}", ended.stderr);
 
+    let checked = etcd.line("check 3B/count -n 1 --verdict-only");
+    checked.says(0, &["checks that do not apply to this implementation: `RPC count` in 3B/count"]);
+
     // With its default settings, it does not answer messages of old terms.
     let defaults = "options = { pre_vote = false, check_quorum = false }";
     etcd.0.write("own.toml", &format!("[[test]]\nname = 'own'\nscenario = 'deposed-one-way'\nservers = 5\n{defaults}"));

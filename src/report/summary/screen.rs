@@ -21,6 +21,7 @@ use crate::report::blindness::{kinds_of_bugs, misses_data_loss, partly_blind_rul
 use crate::report::comparison::{comparison_parts, remarks_text};
 use crate::report::fixes::{answer_lines, first_names};
 use crate::report::headline::full_name;
+use crate::report::limits::checks_not_applied;
 use crate::report::list::{ProblemList, ReplayHint};
 use crate::report::notice::Notice;
 use crate::report::pairs::missed_situations;
@@ -272,6 +273,10 @@ impl<'a> Summary<'a> {
         // Rules cannot watch what is not written.
         if !is_verbose && !problems.iter().any(Problem::is_unwritten) {
             notes.extend(self.blindness());
+        }
+        // The lines below a table already name these checks.
+        if !self.has_table() {
+            notes.extend(checks_not_applied(summary));
         }
         // A run that fails or is interrupted never gets to its later situations.
         let is_whole_pass =
