@@ -154,3 +154,20 @@ fn add_test(stored: &mut Vec<TestPlan>, plan: &mut TestPlan, is_auto: bool) {
         plan.iterations = earlier.iterations;
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_tests_of_the_course_keep_their_runs() {
+        let text = std::fs::read(concat!(env!("CARGO_MANIFEST_DIR"), "/ci/baseline.json")).expect("it is there");
+        let baseline: serde_json::Value = serde_json::from_slice(&text).expect("it is JSON");
+        let mut stored: CampaignManifest = serde_json::from_value(baseline["campaign"].clone()).expect("it fits");
+        let (earlier, later) = SAME_RUNS[0];
+        stored.raftlab = earlier.to_owned();
+        assert!(!has_same_runs(&stored, later));
+        stored.tests.retain(|test| !test.info.is_x_test());
+        assert!(has_same_runs(&stored, later));
+    }
+}
