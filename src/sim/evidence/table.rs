@@ -543,7 +543,7 @@ facts! {
         => "a client's call has not returned {time:?} after the last fault";
     UnfinishedBesideOldFollower { follower: ServerId, time: Duration }
         => "a client's call has not returned after {time:?}, although only the follower {follower} was cut off from its peers; \
-            clerks still reached {follower}, whose state was out of date";
+            clerks could still reach {follower}";
     ReadsUnfinished { client: ClientId, time: Duration }
         => "{client} has not finished reading its keys after {time:?}";
     TooSlow { operations: usize, time: Duration, allowed: Duration }

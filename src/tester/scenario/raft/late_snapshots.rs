@@ -118,7 +118,7 @@ pub(in crate::tester::scenario) async fn late_snapshot(t: Tester) -> Step {
 enum Obstacle {
     /// The entries only arrive when the snapshot is on its way. Some leaders only send it after the follower has refused others.
     HeldRequests,
-    /// For a leader that sends nothing but snapshots from then on, so that the follower must learn of the commit before.
+    /// The follower gets the entries at once. This suits a leader that sends nothing but snapshots after it has taken one.
     HeldReplies,
     /// For a leader that waits for each reply.
     LostReplies,
@@ -132,9 +132,9 @@ async fn needless_snapshot(t: &Tester, follower: ServerId, obstacle: Obstacle, i
     if t.check_one_leader().await? == follower && !prefer(t, t.after(follower, 1)).await {
         return Ok(false);
     }
-    // Some leaders only send one request at a time, so the first command must be the one that the snapshot ends with.
-    // A leader whose replies are lost repeats its requests, and needs some heartbeats before the snapshot to tell its commit.
-    let covered = if is_applied && obstacle == Obstacle::LostReplies { 5 } else { 1 };
+    // Some leaders only send one request at a time, so the snapshot usually ends with the first command. But if replies are
+    // lost, a slow service and more commands give the leader some heartbeats to tell its commit before it takes the snapshot.
+    let (covered, pause) = if is_applied && obstacle == Obstacle::LostReplies { (5, HEARTBEAT) } else { (1, MOMENT) };
     commit_until_snapshot_in(t, covered).await?;
     let Some(leader) = newest_leader(t).filter(|leader| *leader != follower) else { return Ok(false) };
     let (term, before) = (term_of(t, follower), t.last_applied(follower));
@@ -144,8 +144,6 @@ async fn needless_snapshot(t: &Tester, follower: ServerId, obstacle: Obstacle, i
     let entries = APPENDS.to(follower).with_entries();
     let mut held = t.cluster().hold(if obstacle == Obstacle::HeldRequests { entries } else { replies });
     let snapshots = t.cluster().hold(SNAPSHOTS.to(follower));
-    // A slow service lets the leader tell its commit index before it takes the snapshot.
-    let pause = if is_applied && obstacle != Obstacle::HeldRequests { HEARTBEAT } else { MOMENT };
     let slow = t.cluster().slow_down(leader, SlowPart::Service, pause);
     let compacted = Trigger::new(t, 1, move |event| match *event {
         TraceEvent::SnapshotTaken { server, .. } => (server.server == leader).then_some(leader),

@@ -8,11 +8,12 @@ use std::time::Duration;
 use super::round::TargetedRound;
 use crate::sim::base::{ClientId, ServerId};
 use crate::sim::evidence::Fact;
+use crate::sim::trace::pairs::{Disturbance, Situation};
 use crate::sim::trace::{ClientMessage, TraceEvent};
 use crate::tester::cluster::Step as Outcome;
 use crate::tester::scenario::kv::swarm::COMPLETION;
 use crate::tester::scenario::steering::until;
-use crate::tester::scenario::trigger::Trigger;
+use crate::tester::scenario::trigger::{PATIENCE, Trigger};
 
 const READER: ClientId = ClientId::new(1);
 const WRITER: ClientId = ClientId::new(2);
@@ -35,10 +36,7 @@ impl TargetedRound<'_> {
         let key = match shard {
             Some(shard) => self.lend(shard, gid),
             None => {
-                if self.t.has_snapshots() {
-                    self.leave_behind(behind).await;
-                }
-                player.begin_write(player.keys()[0], WRITER);
+                self.write_until_snapshot(behind).await;
                 player.keys()[0]
             }
         };
@@ -53,11 +51,27 @@ impl TargetedRound<'_> {
         if elected.has_fired() {
             return Ok(None);
         }
+        // The situation has arisen, even if the test fails in it.
+        self.t.deployment().pairs.borrow_mut().arisen.insert((Situation::LeftBehind, Disturbance::CutOff));
         player.check_calls_returned(Fact::UnfinishedBesideOldFollower {
             follower: self.t.number_in_run(behind),
             time: COMPLETION,
         })?;
         Ok(Some(behind))
+    }
+
+    /// Writes the reader's key, with snapshots until the other servers have taken one. The reader makes no call meanwhile,
+    /// because it would learn of the leader.
+    async fn write_until_snapshot(&self, behind: ServerId) {
+        let (player, end) = (self.player, self.t.now() + PATIENCE);
+        let compacted = self.compacted_without(behind);
+        loop {
+            player.begin_write(player.keys()[0], WRITER);
+            until(&self.t, PATIENCE, || !player.has_open_calls()).await;
+            if !self.t.has_snapshots() || compacted.has_fired() || self.t.now() >= end {
+                return;
+            }
+        }
     }
 
     /// Returns the server that the reader asks first. Some clerks always begin with S0, and others with the last leader. If

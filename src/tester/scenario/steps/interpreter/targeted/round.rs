@@ -140,12 +140,16 @@ impl<'a> TargetedRound<'a> {
 
     /// Submits commands until the others have compacted entries that a server lacks. It must be cut off.
     pub(super) async fn leave_behind(&self, behind: ServerId) {
+        self.submit_until(&self.compacted_without(behind)).await;
+    }
+
+    /// Fires when the other servers have taken two snapshots each, on average.
+    pub(super) fn compacted_without(&self, behind: ServerId) -> Trigger {
         let others = self.t.members().all().len().saturating_sub(1) as u64;
-        let compacted = Trigger::new(&self.t, 2 * others, move |event| match *event {
+        Trigger::new(&self.t, 2 * others, move |event| match *event {
             TraceEvent::SnapshotTaken { server, .. } if server.server != behind => Some(server.server),
             _ => None,
-        });
-        self.submit_until(&compacted).await;
+        })
     }
 
     pub(super) fn number(&self, range: RangeInclusive<u64>) -> u64 {
