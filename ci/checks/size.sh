@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../.."
 [ $# = 0 ] || { echo "usage: $0" >&2; exit 2; }
 
 # In KB, by feature, for Rust 1.95 on x86-64. Each is up to 5 % above the size at its last change.
-budgets=(default:11800 grade:18200)
+budgets=(default:11400 grade:18200)
 
 # Prints the KB of machine code in the library with a feature. A build with other settings than CI's has other code.
 kilobytes() {
