@@ -11,15 +11,16 @@ use crate::runner::{CampaignManifest, CampaignStore, RunResult, StoreError, Stor
 use crate::tester::cluster::RunLimit;
 
 /// Pairs of an earlier and a later release in which a seed gives the same run of a course's test in Rust, if the manifests name the same rules.
-const SAME_RUNS: [(&str, &str); 8] = [
-    ("0.1.1", "0.2.0"),
-    ("0.1.2", "0.2.0"),
-    ("0.1.3", "0.2.0"),
-    ("0.1.4", "0.2.0"),
-    ("0.1.5", "0.2.0"),
-    ("0.1.6", "0.2.0"),
-    ("0.1.7", "0.2.0"),
-    ("0.1.8", "0.2.0"),
+const SAME_RUNS: [(&str, &str); 9] = [
+    ("0.1.1", "0.2.1"),
+    ("0.1.2", "0.2.1"),
+    ("0.1.3", "0.2.1"),
+    ("0.1.4", "0.2.1"),
+    ("0.1.5", "0.2.1"),
+    ("0.1.6", "0.2.1"),
+    ("0.1.7", "0.2.1"),
+    ("0.1.8", "0.2.1"),
+    ("0.2.0", "0.2.1"),
 ];
 
 /// Release 0.1.1 stored a failure of this rule instead of a run, once the submission had used up its quota.
