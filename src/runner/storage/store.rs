@@ -445,8 +445,8 @@ impl StoredCampaign {
     fn result(&self, line: &[u8], wording: Wording) -> Result<RunResult, String> {
         let line = decoded_lossily(line);
         let record = match self.manifest.format {
-            CampaignManifest::FORMAT => serde_json::from_str(&line),
-            _ => serde_json::from_str(&line)
+            CampaignManifest::FORMAT => serde_json::from_slice(line.as_bytes()),
+            _ => serde_json::from_slice(line.as_bytes())
                 .and_then(|old| serde_json::from_slice(migrate::record(old).to_string().as_bytes())),
         };
         let record: RunRecord = record.map_err(|error| format!("this is not a result: {error}"))?;
