@@ -8,8 +8,7 @@ macro_rules! facts {
         $($(#[$comment:meta])* $kind:ident { $($field:ident: $type:ty),* } => $text:literal $(, $value:expr)*;)*
     ) => {
         /// A statement about a run, with typed fields.
-        #[derive(Clone, PartialEq, Eq, Debug, serde::Serialize)]
-        #[serde(tag = "kind", rename_all = "kebab-case")]
+        #[derive(Clone, PartialEq, Eq, Debug)]
         pub(crate) enum Fact {
             $($(#[$comment])* $kind { $($field: $type),* },)*
         }
@@ -47,6 +46,16 @@ macro_rules! facts {
                     Some(index) => READERS[index](fields),
                     None => Err(serde::de::Error::custom(format!("unknown kind of fact `{kind}`"))),
                 }
+            }
+
+            /// Adds all fields to a map, in the order of the table.
+            pub(super) fn write_fields<M: serde::ser::SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
+                match self {
+                    $(Fact::$kind { $($field),* } => {
+                        $(crate::sim::evidence::json::write_field(map, stringify!($field), $field)?;)*
+                    })*
+                }
+                Ok(())
             }
 
             /// Returns all fields with their names.

@@ -8,7 +8,7 @@
 //! | `table` | All kinds of facts, their fields, and their sentences |
 //! | `define` | The macro that creates `Fact` from this table |
 //! | `field` | What all types of fields have in common |
-//! | `json` | Reads facts from JSON |
+//! | `json` | Reads and writes facts as JSON |
 //! | `access` | Reads and changes the fields of any fact |
 //! | `call`, `operation` | RPCs, and operations of clients |
 //! | `words` | Parts of sentences |
