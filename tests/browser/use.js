@@ -146,6 +146,12 @@ async function search(tab, works) {
     await press(tab, "x");
 }
 
+/**
+ * Waits until the page has stored its place in the address, which it does 120 ms after each move. On a busy machine, a
+ * step in the history or a reload before then can end at another entry. Timers with the same delay fire in their order.
+ */
+const stored = tab => tab.evaluate(() => new Promise(resolve => setTimeout(resolve, 120)));
+
 async function travel(tab, works) {
     await press(tab, "Shift+F", "+");
     const first = await placeOf(tab);
@@ -153,12 +159,15 @@ async function travel(tab, works) {
     await press(tab, "-");
     const second = await placeOf(tab);
     works.readsUnits = second.now === 1000;
-    await tab.waitForFunction(() => location.hash === raftlab.page.address.text());
+    await stored(tab);
     await tab.goBack();
     works.goesBack = await isAt(tab, first);
+    await stored(tab);
     await tab.goForward();
     works.goesForward = await isAt(tab, second);
+    await stored(tab);
     await tab.goBack();
+    await stored(tab);
     await tab.reload();
     works.reloads = await isAt(tab, first);
 
