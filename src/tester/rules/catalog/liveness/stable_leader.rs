@@ -9,8 +9,7 @@
 //!
 //! A delivered request is not enough. Its handler may wait before it reads the request, and the election timer may
 //! expire in the meantime. Answers to vote requests do not count either, because these requests do not announce a
-//! leader. Nor do the answers of a server in which a goroutine stalls: that goroutine may have seen the timer expire
-//! before the request arrived, and starts its election when the stall ends.
+//! leader.
 //!
 //! While a server is paused, the leader may be unable to send heartbeats, or the server to receive them.
 
@@ -70,15 +69,12 @@ impl StableLeader {
         }
     }
 
-    fn answered(&mut self, world: &ObservedState, at: Instant, call: RpcCall) {
+    fn answered(&mut self, at: Instant, call: RpcCall) {
         let by_leader = self.leader.is_some_and(|leader| leader.server == call.from);
         if !by_leader || call.kind == RpcKind::RequestVote {
             return;
         }
-        // A goroutine that stalls may already have decided to start an election.
-        if !world.stalls().of(call.to).is_stopped() {
-            self.heard.of(call.to).get_or_insert(at);
-        }
+        self.heard.of(call.to).get_or_insert(at);
         *self.answered.of(call.to) = Some((call.kind, at));
     }
 
@@ -165,7 +161,7 @@ impl Checker for StableLeader {
     fn observe(&mut self, world: &ObservedState, at: Instant, event: &TraceEvent<'_>) -> Result<(), Violation> {
         match *event {
             TraceEvent::ReplySent { call, .. } => {
-                self.answered(world, at, call);
+                self.answered(at, call);
                 return Ok(());
             }
             TraceEvent::Inspected { server, inspection, .. } => {
@@ -305,24 +301,6 @@ mod tests {
         let mut history = led();
         history.at(1_050).disconnect(2).at(2_000).connect(2).at(2_050).hear(0, 1);
         history.at(2_299).deliver(0, 2).at(2_300).state(2, 2, false).legal();
-    }
-
-    #[test]
-    fn first_heartbeat_during_a_stall_does_not_cancel_an_election() {
-        let heard_while_stalling = |stalling: usize| {
-            let mut history = TestHistoryBuilder::new(StableLeader::default(), 3);
-            history.at(300).elected(0, 1).hear(0, 1).stall(stalling).at(301).hear(0, 2).at(303).end_stall(stalling);
-            history
-        };
-        heard_while_stalling(2).state(2, 2, false).legal();
-        // Neither another server's stall nor a stall before a later heartbeat excuses S2.
-        heard_while_stalling(1).state(2, 2, false).illegal(303, &[2, 0]);
-        heard_while_stalling(2).at(400).hear(0, 2).at(450).state(2, 2, false).illegal(450, &[2, 0]);
-    }
-
-    #[test]
-    fn stall_does_not_excuse_a_server_that_already_knew_the_leader() {
-        led().at(1_040).stall(2).hear(0, 2).at(1_050).end_stall(2).state(2, 2, false).illegal(1_050, &[2, 0]);
     }
 
     #[test]
