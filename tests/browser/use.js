@@ -147,8 +147,9 @@ async function search(tab, works) {
 }
 
 /**
- * Waits until the page has stored its place in the address, which it does 120 ms after each move. On a busy machine, a
- * step in the history or a reload before then can end at another entry. Timers with the same delay fire in their order.
+ * Waits until the page has stored its place in the address. On a busy machine, a step in the history or a reload before
+ * then can end at another entry. The delay is `PAUSE` of address.js: timers with the same delay fire in their order, so
+ * the page's timer comes first, however slow the machine is.
  */
 const stored = tab => tab.evaluate(() => new Promise(resolve => setTimeout(resolve, 120)));
 
@@ -159,6 +160,7 @@ async function travel(tab, works) {
     await press(tab, "-");
     const second = await placeOf(tab);
     works.readsUnits = second.now === 1000;
+    await tab.waitForFunction(() => location.hash === raftlab.page.address.text());
     await stored(tab);
     await tab.goBack();
     works.goesBack = await isAt(tab, first);
