@@ -103,9 +103,15 @@ fn run_with_reports(case: &Case, solution: &Solution) -> Result<(Ended, Result<(
         return Ok((run(case, solution, "")?, Ok(())));
     }
     let reports = Reports::new();
-    let options = format!(" {} --out raftlab-runs/case", reports.options());
+    // Diagrams can double the time of a case, and no expectation reads them. `raftlab report` writes the page without reruns.
+    let (of_campaign, of_report) = if case.snapshot == Snapshot::OutlineAndScreen {
+        (reports.options(), String::new())
+    } else {
+        (reports.text_options(), reports.html_option())
+    };
+    let options = format!(" {of_campaign} --out raftlab-runs/case");
     let mut ended = run(case, solution, &options)?;
-    let annotations = solution.run("report raftlab-runs/case --github");
+    let annotations = solution.run(&format!("report raftlab-runs/case --github {of_report}"));
     let agreement = reports.check(&ended, Some(annotations.text()));
     // The expectations are about the screen of the case's own command.
     ended.stderr = ended.stderr.replace("results in raftlab-runs/case\n", "").replace(&options, "");

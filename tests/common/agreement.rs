@@ -12,8 +12,17 @@ impl Reports {
 
     /// Returns the options that write them.
     pub(crate) fn options(&self) -> String {
+        format!("{} {}", self.text_options(), self.html_option())
+    }
+
+    pub(crate) fn text_options(&self) -> String {
         let folder = self.0.path().display();
-        format!("--junit {folder}/r.xml --markdown {folder}/r.md --html {folder}/r.html")
+        format!("--junit {folder}/r.xml --markdown {folder}/r.md")
+    }
+
+    /// With this option, a campaign plays the run of each problem again, to draw its diagram.
+    pub(crate) fn html_option(&self) -> String {
+        format!("--html {}/r.html", self.0.path().display())
     }
 
     /// `annotations` are those of the same campaign, if the command has printed JSON instead.
