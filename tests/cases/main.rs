@@ -30,12 +30,24 @@ const SAMPLE_ONE_IN: u32 = 24;
 const OTHER_SEEDS: [u64; 3] = [1, 2, 3];
 
 fn main() -> ExitCode {
+    let arguments = Arguments::from_args();
+    let only_test = arguments.filter.as_ref().filter(|_| arguments.exact);
     let mut trials = runner_tests::all();
     let folders = entries(&Path::new(ROOT).join("tests/cases"));
     for folder in folders.iter().filter(|path| path.is_dir()) {
-        trials.extend(entries(folder).iter().flat_map(|file| trials_of(folder, file)));
+        for file in entries(folder) {
+            let name = format!("{}/{}", stem(folder), stem(&file));
+            // nextest starts this program for each test, and compiling the patterns of all cases would slow each one down.
+            if only_test.is_none_or(|test| test.ends_with(&name)) {
+                trials.extend(trials_of(name, &file));
+            }
+        }
     }
-    libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
+    libtest_mimic::run(&arguments, trials).exit_code()
+}
+
+fn stem(path: &Path) -> String {
+    path.file_stem().expect("it has a name").to_string_lossy().into_owned()
 }
 
 fn entries(folder: &Path) -> Vec<PathBuf> {
@@ -46,9 +58,7 @@ fn entries(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Every file counts as a case, so that a misspelt extension cannot hide one.
-fn trials_of(folder: &Path, file: &Path) -> Vec<Trial> {
-    let stem = |path: &Path| path.file_stem().expect("it has a name").to_string_lossy().into_owned();
-    let name = format!("{}/{}", stem(folder), stem(file));
+fn trials_of(name: String, file: &Path) -> Vec<Trial> {
     let text = std::fs::read_to_string(file).map_err(|error| error.to_string());
     match text.and_then(|text| Case::parse(&text)) {
         Ok(case) => {
