@@ -13,11 +13,15 @@ stage() {
     echo "== $1: $((SECONDS - start)) s"
 }
 
-# Rust checks a crate on one core, so these run beside the build and the tests. They get their own folder, because cargo locks it.
-static_checks() {
-    export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-target}/static-checks
-    stage "lints" ci/checks/lint.sh
-    stage "documented programs" ci/checks/documented-programs.sh
+target=${CARGO_TARGET_DIR:-target}
+logs=$(mktemp -d)
+background=()
+
+# Starts a script of ci/checks. With its low priority, it fills the time in which the build or the tests leave a core idle.
+# It gets its own build folder, because cargo locks that.
+start() {
+    CARGO_TARGET_DIR=$target/$1 stage "$1" nice -n 5 "ci/checks/$1.sh" >"$logs/$1" 2>&1 &
+    background+=($!)
 }
 
 # Downloads leave the cores idle, so cargo compiles meanwhile.
@@ -25,24 +29,34 @@ prepare() {
     cargo test --locked --features grade --no-run &
     local build=$!
     source ci/checks/tools.sh
-    static_checks >"$static_log" 2>&1 &
-    static=$!
+    start documented-programs
     wait $build
 }
 
-# Prints the output of the static checks, and fails if they have failed, or if another stage has.
+# Clippy needs the same macros and build scripts as the tests, and compiling them again would take minutes.
+start_lints() {
+    if [ ! -d "$target/lint" ]; then
+        mkdir "$target/lint"
+        cp -a "$target/debug" "$target/lint"
+    fi
+    start lint
+}
+
+# Prints the output of the checks in the background, and fails if they have failed, or if another stage has.
 finish() {
-    local code=$?
-    [ -z "${static:-}" ] || wait "$static" || code=$?
-    cat "$static_log"
-    rm "$static_log"
+    local code=$? check
+    for check in "${background[@]}"; do
+        wait "$check" || code=$?
+    done
+    find "$logs" -type f -exec cat {} +
+    rm -r "$logs"
     exit $code
 }
 
-static_log=$(mktemp)
 trap finish EXIT
 
 stage "tools and build" prepare
+start_lints
 stage "version" ci/releases/version.sh
 stage "size" ci/checks/size.sh
 stage "tests" ci/checks/tests.sh
