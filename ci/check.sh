@@ -17,10 +17,9 @@ target=${CARGO_TARGET_DIR:-target}
 logs=$(mktemp -d)
 background=()
 
-# Starts a script of ci/checks. With its low priority, it fills the time in which the build or the tests leave a core idle.
-# It gets its own build folder, because cargo locks that.
+# Starts a stage in the background. It gets its own build folder, because cargo locks that.
 start() {
-    CARGO_TARGET_DIR=$target/$1 stage "$1" nice -n 5 "ci/checks/$1.sh" >"$logs/$1" 2>&1 &
+    CARGO_TARGET_DIR=$target/$1 stage "$@" >"$logs/$1" 2>&1 &
     background+=($!)
 }
 
@@ -29,7 +28,8 @@ prepare() {
     cargo test --locked --features grade --no-run &
     local build=$!
     source ci/checks/tools.sh
-    start documented-programs
+    # The build ends with minutes on one core. A low priority saves this work for the other core.
+    start documented-programs nice -n 10 ci/checks/documented-programs.sh
     wait $build
 }
 
@@ -39,7 +39,7 @@ start_lints() {
         mkdir "$target/lint"
         cp -a "$target/debug" "$target/lint"
     fi
-    start lint
+    start lint ci/checks/lint.sh
 }
 
 # Prints the output of the checks in the background, and fails if they have failed, or if another stage has.
