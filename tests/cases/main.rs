@@ -113,7 +113,8 @@ fn run_with_reports(case: &Case, solution: &Solution) -> Result<(Ended, Result<(
         return Ok((run(case, solution, "")?, Ok(())));
     }
     let reports = Reports::new();
-    // Diagrams can double the time of a case, and no expectation reads them. `raftlab report` writes the page without reruns.
+    // Diagrams can double the time of a case, and no expectation reads them. So only the few cases with a screen check that
+    // drawing does not crash. For the other cases, `raftlab report` writes the page without reruns.
     let (of_campaign, of_report) = if case.snapshot == Snapshot::OutlineAndScreen {
         (reports.options(), String::new())
     } else {

@@ -10,7 +10,7 @@ impl Reports {
         Reports(tempfile::tempdir().expect("a folder can be made"))
     }
 
-    /// Returns the options that write them.
+    /// Returns the options that write JUnit, Markdown and HTML.
     pub(crate) fn options(&self) -> String {
         format!("{} {}", self.text_options(), self.html_option())
     }
